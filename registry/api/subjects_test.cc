@@ -98,20 +98,62 @@ TEST_F(ApiTest, FindsProtobufInAnyOrderOfFieldsButNotOfMessages) {
               "40403");
 }
 
+const std::string kProtobufType = R"("schemaType":"PROTOBUF")";
+
+/// A map before the `nested` messages, as a person writes it.
+std::string with_map(const std::string& nested) {
+    return R"(syntax = "proto3"; message A { map<string, string> tags = 1; )" + nested + "}";
+}
+
+/// The same as Java's serializer prints it from generated code. The entry type takes an index.
+std::string with_map_entry(const std::string& nested, const std::string& before_entry = "") {
+    return R"(syntax = "proto3"; message A { repeated .A.TagsEntry tags = 1; )" + before_entry +
+           "message TagsEntry { option map_entry = true; string key = 1; string value = 2; } " +
+           nested + "}";
+}
+
 TEST_F(ApiTest, AddsAVersionIfAMapEntryShiftsTheIndexOfANestedMessage) {
-    const std::string type = R"("schemaType":"PROTOBUF")";
-    const std::string start = R"(syntax = "proto3"; message A { )";
-    const std::string field = "repeated .A.TagsEntry tags = 1; ";
-    const std::string entry =
-        "message TagsEntry { option map_entry = true; string key = 1; string value = 2; } ";
-    const std::string text = start + "map<string, string> tags = 1; message B {} }";
-    add("a", text, type);
-    EXPECT_EQ(add("a", start + field + "message B {} " + entry + "}", type), "id 1 version 1");
-    const std::string shifted = start + field + entry + "message B {} }";
-    EXPECT_EQ(find("a", shifted, type), "id 1 version 1");
-    EXPECT_EQ(add("a", shifted, type), "id 2 version 2");
-    EXPECT_EQ(find("a", shifted, type), "id 2 version 2");
-    EXPECT_EQ(find("a", text, type), "id 1 version 1");
+    const std::string nested = "message B {} ";
+    add("a", with_map(nested), kProtobufType);
+    EXPECT_EQ(add("a", with_map_entry("", nested), kProtobufType), "id 1 version 1");
+    // The shifted index selects no message of version 1.
+    EXPECT_EQ(find("a", with_map_entry(nested), kProtobufType), "id 1 version 1");
+    EXPECT_EQ(add("a", with_map_entry(nested), kProtobufType), "id 2 version 2");
+    EXPECT_EQ(find("a", with_map_entry(nested), kProtobufType), "id 2 version 2");
+    EXPECT_EQ(find("a", with_map(nested), kProtobufType), "id 1 version 1");
+}
+
+TEST_F(ApiTest, FindsNoVersionThatWouldDecodeANestedMessageAsAnother) {
+    const std::string nested = "message B {} message C {} ";
+    add("generated", with_map_entry(nested), kProtobufType);
+    const std::string descriptor = get("/schemas/ids/1/schema?format=serialized");
+    add("a", with_map(nested), kProtobufType);
+    EXPECT_EQ(find("a", with_map_entry(nested), kProtobufType), "40403");
+    for (const char* subject : {"a", "a?normalize=true"}) {
+        EXPECT_EQ(find(subject, descriptor, kProtobufType), "40403");
+        EXPECT_THAT(last.body, HasSubstr("Version 1 has the same messages, but a map before"));
+    }
+    EXPECT_EQ(find("generated", with_map(nested), kProtobufType), "40403");
+    add("import.proto", with_map(nested), kProtobufType);
+    EXPECT_EQ(find("import.proto", descriptor, kProtobufType), "id 2 version 1");
+
+    // Java's serializer does not count entry types if it asks for normalization.
+    EXPECT_EQ(find("a?normalize=true", with_map_entry(nested), kProtobufType), "id 2 version 1");
+    EXPECT_EQ(find("generated?normalize=true", with_map_entry(nested), kProtobufType), "40403");
+}
+
+TEST_F(ApiTest, NormalizationKeepsTheMessageIndexesOfTheSender) {
+    const std::string text = with_map_entry("message B {} message C {} ");
+    add("generated", text, kProtobufType);
+    const std::string descriptor = get("/schemas/ids/1/schema?format=serialized");
+    put("/config/a", R"({"normalize":true})");
+    EXPECT_EQ(add("a", text, kProtobufType), "id 1 version 1");
+    const auto add_normalized = [&](const std::string& schema) {
+        return id_and_version(post("/subjects/b/versions?normalize=true", schema, kProtobufType));
+    };
+    EXPECT_EQ(add_normalized(descriptor), "id 1 version 1");
+    EXPECT_EQ(add_normalized(text), "id 2 version 2");
+    EXPECT_THAT(get("/schemas/ids/2/schema"), HasSubstr("map<string, string> tags"));
 }
 
 TEST_F(ApiTest, ExplainsAnIncompatibility) {

@@ -75,8 +75,6 @@ class Equivalence {
         if (!references_.empty() && ordered(stored.references) != references_) return false;
         if (references_.empty() && !stored.references.empty() && stored.type == SchemaType::Avro)
             return parsed.resolved_text() == candidate_.parsed->canonical_text();
-        if (!candidate_.any_message_indexes && !parsed.has_message_indexes_of(*candidate_.parsed))
-            return false;
         return (normalize_ ? parsed.normalized_text() : parsed.canonical_text()) == text_;
     }
 
@@ -91,22 +89,65 @@ class Equivalence {
     std::vector<Reference> references_;
 };
 
+struct Match {
+    const Version* version = nullptr;
+    IndexMatch indexes = IndexMatch::OtherMessage;
+
+    bool is_better_than(const Match& other) const {
+        return version && (!other.version || indexes < other.indexes);
+    }
+};
+
 /// `versions` is in descending order.
-const Version* find_equivalent(const Workspace& work, const Candidate& candidate,
-                               std::vector<const Version*> versions) {
-    if (versions.empty()) return nullptr;
+Match find_equivalent(const Workspace& work, const Candidate& candidate,
+                      std::vector<const Version*> versions) {
+    if (versions.empty()) return {};
     versions.resize(std::min(versions.size(), kMaxEquivalenceVersions));
     const Equivalence equivalence(candidate);
+    Match best;
     size_t bytes = 0;
     for (const Version* version : versions) {
-        if (bytes > kMaxEquivalenceBytes) break;
+        if (bytes > kMaxEquivalenceBytes || best.indexes == IndexMatch::Same) break;
         const StoredSchema& stored = *version->schema;
         if (stored.type != candidate.canonical.type) continue;
         const auto parsed = work.cache.parse(work.state, *version);
         bytes += parsed.ok() ? parsed->bytes : stored.text.size();
-        if (parsed.ok() && equivalence.matches(stored, *parsed->schema)) return version;
+        if (!parsed.ok() || !equivalence.matches(stored, *parsed->schema)) continue;
+        const Match match{version, parsed->schema->match_indexes(*candidate.parsed)};
+        if (match.is_better_than(best)) best = match;
     }
-    return nullptr;
+    return best;
+}
+
+Match find_best(const Workspace& work, const Candidate& candidate, Deleted deleted) {
+    std::vector<const Version*> versions = select_versions(work.state, candidate.subject, deleted);
+    std::reverse(versions.begin(), versions.end());
+    for (const StoredSchema* wanted : {&candidate.canonical, &candidate.as_sent}) {
+        for (const Version* version : versions) {
+            if (same_content(*version->schema, *wanted)) return {version, IndexMatch::Same};
+        }
+        if (candidate.renumbered) break;
+    }
+    return find_equivalent(work, candidate, std::move(versions));
+}
+
+/// A look-up does not say which message the client will write. It is most often a top-level one, so
+/// other indexes are accepted unless they select a wrong type. Serializers look an import up under
+/// its path, and write no record with it.
+bool is_usable(const Match& match) {
+    return match.version && (match.indexes != IndexMatch::OtherMessage ||
+                             match.version->subject.ends_with(".proto"));
+}
+
+Error conflicting_indexes(const Version& version) {
+    return {ErrorCode::schema_not_found,
+            fmt::format(
+                "Schema not found in subject '{}'. Version {} has the same messages, but a map "
+                "before nested messages gives them other indexes there, so their records would be "
+                "decoded as a wrong type. Register this schema once (auto.register.schemas=true), "
+                "or declare the maps after the nested messages. A serializer that writes only "
+                "top-level messages can also set use.latest.version=true.",
+                version.subject, version.number)};
 }
 
 }  // namespace
@@ -136,10 +177,20 @@ Checked<Candidate> parse_candidate(const Workspace& work, const Submission& subm
 
     const Config config = effective_config(work.state, work.options, candidate.subject);
     candidate.normalize = submission.normalize || config.normalize.value_or(false);
-    candidate.any_message_indexes = candidate.normalize;
+    // The stored text must number nested messages as the sender does. Serializers count the entry
+    // types that they send, except Java's, which sends a text, when it asks for normalization.
+    const bool shifts = candidate.normalize && candidate.parsed->normalizing_changes_indexes();
+    candidate.renumbered = shifts && submission.normalize && !candidate.parsed->is_descriptor();
     StoredSchema& canonical = candidate.canonical = sent;
-    canonical.text = candidate.normalize ? candidate.parsed->normalized_text()
-                                         : candidate.parsed->canonical_text();
+    canonical.text = candidate.normalize && (!shifts || candidate.renumbered)
+                         ? candidate.parsed->normalized_text()
+                         : candidate.parsed->canonical_text();
+    if (candidate.renumbered) {
+        auto renumbered = parse_schema(
+            sent.type, {canonical.text, candidate.references, Strictness::Stored}, limits);
+        if (!renumbered.ok()) return schema_error("Invalid schema", renumbered.status());
+        candidate.parsed = *std::move(renumbered);
+    }
     if (candidate.normalize) canonical.references = normalized(sent.references);
     canonical.guid = compute_guid(canonical);
     return candidate;
@@ -159,31 +210,23 @@ std::optional<Error> check_new_schema(const Workspace& work, const Candidate& ca
 }
 
 const Version* find_registered(const Workspace& work, const Candidate& candidate, Deleted deleted) {
-    std::vector<const Version*> versions = select_versions(work.state, candidate.subject, deleted);
-    std::reverse(versions.begin(), versions.end());
-    for (const StoredSchema* wanted : {&candidate.canonical, &candidate.as_sent}) {
-        for (const Version* version : versions) {
-            if (same_content(*version->schema, *wanted)) return version;
-        }
-    }
-    return find_equivalent(work, candidate, std::move(versions));
+    const Match match = find_best(work, candidate, deleted);
+    return match.indexes == IndexMatch::Same ? match.version : nullptr;
 }
 
 Checked<const Version*> look_up(const Workspace& work, const Submission& submission,
                                 Deleted deleted) {
     if (select_versions(work.state, submission.subject, deleted).empty())
         return subject_not_found(submission.subject);
-    auto candidate = parse_candidate(work, submission);
+    const auto candidate = parse_candidate(work, submission);
     if (!candidate) return candidate.error();
-    const Version* version = find_registered(work, *candidate, Deleted::excluded);
-    if (!version && !candidate->any_message_indexes &&
-        submission.content.type == SchemaType::Protobuf) {
-        candidate->any_message_indexes = true;
-        version = find_registered(work, *candidate, Deleted::excluded);
+    Match match = find_best(work, *candidate, Deleted::excluded);
+    if (!is_usable(match) && deleted != Deleted::excluded) {
+        const Match among_deleted = find_best(work, *candidate, Deleted::only);
+        if (among_deleted.is_better_than(match)) match = among_deleted;
     }
-    if (!version && deleted != Deleted::excluded)
-        version = find_registered(work, *candidate, Deleted::only);
-    if (version) return version;
+    if (is_usable(match)) return match.version;
+    if (match.version) return conflicting_indexes(*match.version);
     const char* hint =
         ignores_order(*candidate) ? "" : ", or add normalize=true if it differs only in its order";
     return Error{

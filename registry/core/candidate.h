@@ -32,14 +32,13 @@ struct Submission {
 struct Candidate {
     std::string subject;
     StoredSchema as_sent;    // with the numbers of its references' versions
-    StoredSchema canonical;  // normalized, if `normalize`
+    StoredSchema canonical;  // normalized, if `normalize` and the sender's indexes stay valid
     bool normalize = false;  // by the request or the subject's config
-    /// Whether it equals a schema that numbers its nested Protobuf messages differently. That
-    /// misreads only the records of such a message, so it is allowed where the alternative is a
-    /// miss, but not where a new version can be added.
-    bool any_message_indexes = false;
+    /// Whether the sender numbers nested Protobuf messages as `canonical` does, and `as_sent` does
+    /// not.
+    bool renumbered = false;
     std::vector<ResolvedReference> references;
-    SchemaPtr parsed;  // as Strictness::Stored
+    SchemaPtr parsed;  // as Strictness::Stored, with the sender's message indexes
 };
 
 /// It accepts whatever a stored schema may be, so that clients can find an imported one.
@@ -49,10 +48,12 @@ Checked<Candidate> parse_candidate(const Workspace&, const Submission&);
 /// it parses as Strictness::New.
 std::optional<Error> check_new_schema(const Workspace&, const Candidate&);
 
-/// The latest version of the subject that is the same schema, or null.
+/// The latest version of the subject that is the same schema with the same message indexes, or
+/// null.
 const Version* find_registered(const Workspace&, const Candidate&, Deleted);
 
 /// Fails with subject_not_found or schema_not_found. Prefers a version that is not deleted.
+/// Never returns one with which the sender's records would be decoded as another type.
 Checked<const Version*> look_up(const Workspace&, const Submission&, Deleted);
 
 /// too_large for a limit, otherwise invalid_schema. The message is "`summary`: cause".

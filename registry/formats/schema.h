@@ -90,6 +90,17 @@ struct CompareOptions {
     std::string_view writer() const { return reader_is_new ? "the old schema" : "the new schema"; }
 };
 
+/// How a reader resolves the indexes by which a writer names its nested Protobuf messages, from
+/// best to worst. A descriptor counts the entry types of maps, and a text with `map<K, V>` does
+/// not.
+enum class IndexMatch : uint8_t {
+    Same,
+    /// The records of some nested messages can't be decoded.
+    Unresolved,
+    /// The records of some nested message would be decoded as another type.
+    OtherMessage,
+};
+
 /// Immutable, and safe to use from several threads at once. A payload is what follows a record's
 /// frame (frame.h), so for Protobuf it starts with the message indexes.
 class Schema {
@@ -105,10 +116,12 @@ class Schema {
     virtual std::string resolved_text() const { return canonical_text(); }
     /// `format=serialized`: Protobuf's FileDescriptorProto in base64.
     virtual std::string serialized_text() const { return canonical_text(); }
-    /// Whether a schema with the same normalized text also selects each message by the same
-    /// indexes. Protobuf's descriptors count the entry types of maps, and texts with `map<K, V>`
-    /// don't.
-    virtual bool has_message_indexes_of(const Schema&) const { return true; }
+    /// Whether it was parsed from that form.
+    virtual bool is_descriptor() const { return false; }
+    /// Whether a nested Protobuf message has other indexes in normalized_text().
+    virtual bool normalizing_changes_indexes() const { return false; }
+    /// For a writer with the same normalized text.
+    virtual IndexMatch match_indexes(const Schema&) const { return IndexMatch::Same; }
 
     /// Empty if this schema can read everything that `writer` can write. Schemas of different
     /// types are incompatible.

@@ -37,7 +37,7 @@ class TokenCheck {
         if (token == ";" || token == "{" || token == "}") keyword_.clear();
         else if (keyword_.empty()) keyword_ = token;
         if (keyword_ == "edition" && blocks_.size() == 1)
-            return error("editions are not supported; use syntax proto2 or proto3");
+            return error(std::string(kEditionsRefusal));
         // The parser takes cubic time to name the synthetic oneofs of fields with one name.
         if (keyword_ == "optional" && token == "=") {
             keyword_ = token;
@@ -45,8 +45,8 @@ class TokenCheck {
                 return error("the field " + excerpt(tokens_.previous()) + " is already defined");
         }
         // The parser copies the options to each range.
-        if (keyword_ == "extensions" && (token == "," || token == "[")) keyword_ = token;
-        if (keyword_ == "," && token == "[")
+        if (keyword_ == "extensions" && (token == "," || token == "[")) keyword_ += token;
+        if (keyword_ == "extensions," && token == "[")
             return error("extension ranges with options need one statement each");
         return base::ok();
     }
@@ -70,7 +70,7 @@ class TokenCheck {
 
     Tokens tokens_;
     const Limits& limits_;
-    /// The first token of the statement, or the last one that check_statement() reacted to.
+    /// The first token of the statement, until check_statement() reacts to a later one.
     std::string keyword_;
     /// The names of the optional fields of the file and of each open block.
     std::vector<std::set<std::string>> blocks_{1};

@@ -13,6 +13,13 @@ inline constexpr size_t kMaxNesting = 32;
 /// Of a full name, which libprotobuf stores with every declaration.
 inline constexpr size_t kMaxNameBytes = 512;
 
+/// This libprotobuf is older than editions.
+inline constexpr std::string_view kEditionsRefusal =
+    "Protobuf editions are not supported. Write the file with syntax = \"proto3\": remove the "
+    "`features` options, and mark singular fields with presence `optional`. Required and delimited "
+    "fields need \"proto2\". To keep the generated code, register that file, and give the "
+    "serializer auto.register.schemas=false and use.latest.version=true";
+
 /// Must pass before the text is parsed.
 base::Status check_tokens(std::string_view text, const Limits& limits);
 

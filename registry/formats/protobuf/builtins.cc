@@ -91,12 +91,34 @@ constexpr BuiltinFile kBuiltinFiles[] = {
         import public "confluent/type/decimal.proto";)"},
 };
 
+/// The options that later versions of descriptor.proto have added, apart from those of editions.
+constexpr std::string_view kLaterOptions = R"(
+    syntax = "proto2";
+    message FieldOptions { optional bool debug_redact = 16; optional OptionRetention retention = 17;
+    repeated OptionTargetType targets = 19;
+    enum OptionRetention { RETENTION_UNKNOWN = 0; RETENTION_RUNTIME = 1; RETENTION_SOURCE = 2; }
+    enum OptionTargetType { TARGET_TYPE_UNKNOWN = 0; TARGET_TYPE_FILE = 1;
+    TARGET_TYPE_EXTENSION_RANGE = 2; TARGET_TYPE_MESSAGE = 3; TARGET_TYPE_FIELD = 4;
+    TARGET_TYPE_ONEOF = 5; TARGET_TYPE_ENUM = 6; TARGET_TYPE_ENUM_ENTRY = 7;
+    TARGET_TYPE_SERVICE = 8; TARGET_TYPE_METHOD = 9; } }
+    message EnumValueOptions { optional bool debug_redact = 3; })";
+
+void add_later_options(pb::FileDescriptorProto& file) {
+    Budget budget;
+    const auto later = parse_file(kLaterOptions, {}, budget);
+    CHECK(later.ok());
+    for (pb::DescriptorProto& type : *file.mutable_message_type())
+        for (const pb::DescriptorProto& addition : later->message_type())
+            if (addition.name() == type.name()) type.MergeFrom(addition);
+}
+
 void add_library_file(pb::DescriptorPool& pool, std::string_view name) {
     const pb::FileDescriptor* compiled = pb::DescriptorPool::generated_pool()->FindFileByName(
         fmt::format("google/protobuf/{}.proto", name));
     CHECK(compiled != nullptr);
     pb::FileDescriptorProto file;
     compiled->CopyTo(&file);
+    if (name == "descriptor") add_later_options(file);
     CHECK(pool.BuildFile(file) != nullptr);
 }
 

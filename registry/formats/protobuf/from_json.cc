@@ -2,14 +2,17 @@
 #include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#include <google/protobuf/type.pb.h>
 #include <google/protobuf/util/json_util.h>
 #include <google/protobuf/util/type_resolver.h>
 #include <google/protobuf/util/type_resolver_util.h>
 
 #include <memory>
+#include <vector>
 
 #include "absl/strings/strip.h"
 #include "registry/formats/protobuf/builtins.h"
+#include "registry/formats/protobuf/record.h"
 #include "registry/formats/protobuf/record_json.h"
 #include "registry/formats/schema.h"
 
@@ -34,43 +37,139 @@ base::Status check_well_known_types(const pb::DescriptorPool& pool) {
     return base::ok();
 }
 
-base::Result<std::string> convert_json(const pb::Descriptor& type, std::string_view json) {
-    const std::unique_ptr<pb::util::TypeResolver> resolver(
-        pb::util::NewTypeResolverForDescriptorPool(std::string(kTypeUrlPrefix),
-                                                   type.file()->pool()));
+std::string type_url(const std::string& full_name) {
+    return fmt::format("{}/{}", kTypeUrlPrefix, full_name);
+}
+
+/// Describes types so that libprotobuf's converter accepts what message_to_json() prints: an
+/// extension as a field, a group as a message, and an unknown type as `{bytes value = 1}`.
+/// restore_encoding() undoes the last two.
+class ConvertibleTypes : public pb::util::TypeResolver {
+  public:
+    explicit ConvertibleTypes(const pb::DescriptorPool& pool)
+        : pool_(pool),
+          declared_(
+              pb::util::NewTypeResolverForDescriptorPool(std::string(kTypeUrlPrefix), &pool)) {}
+
+    pb::util::Status ResolveMessageType(const std::string& url, pb::Type* type) override {
+        const pb::Descriptor* known = find_type_by_url(pool_, url);
+        if (known == nullptr) {
+            unknown_url_ = url;
+            add_field(*type, "value", 1, pb::Field::TYPE_BYTES);
+            return pb::util::OkStatus();
+        }
+        pb::util::Status status = declared_->ResolveMessageType(type_url(known->full_name()), type);
+        std::vector<const pb::FieldDescriptor*> extensions;
+        known->file()->pool()->FindAllExtensions(known, &extensions);
+        for (const pb::FieldDescriptor* extension : extensions) add_extension(*type, *extension);
+        for (pb::Field& field : *type->mutable_fields())
+            if (field.kind() == pb::Field::TYPE_GROUP) field.set_kind(pb::Field::TYPE_MESSAGE);
+        return status;
+    }
+
+    pb::util::Status ResolveEnumType(const std::string& url, pb::Enum* type) override {
+        return declared_->ResolveEnumType(url, type);
+    }
+
+    /// Of the last `Any` whose type is unknown, or empty.
+    const std::string& unknown_url() const { return unknown_url_; }
+
+  private:
+    static pb::Field& add_field(pb::Type& type, const std::string& name, int number,
+                                pb::Field::Kind kind) {
+        pb::Field& field = *type.add_fields();
+        field.set_name(name);
+        field.set_json_name(name);
+        field.set_number(number);
+        field.set_kind(kind);
+        field.set_cardinality(pb::Field::CARDINALITY_OPTIONAL);
+        return field;
+    }
+
+    static void add_extension(pb::Type& type, const pb::FieldDescriptor& extension) {
+        pb::Field& field = add_field(type, "[" + extension.full_name() + "]", extension.number(),
+                                     static_cast<pb::Field::Kind>(extension.type()));
+        if (extension.is_repeated()) field.set_cardinality(pb::Field::CARDINALITY_REPEATED);
+        if (extension.message_type() != nullptr)
+            field.set_type_url(type_url(extension.message_type()->full_name()));
+        if (extension.enum_type() != nullptr)
+            field.set_type_url(type_url(extension.enum_type()->full_name()));
+    }
+
+    const pb::DescriptorPool& pool_;
+    std::unique_ptr<pb::util::TypeResolver> declared_;
+    std::string unknown_url_;
+};
+
+/// The real encoding of a `message` that was converted with ConvertibleTypes. `type` is null if it
+/// is unknown. The converter has bounded the nesting.
+base::Bytes restore_encoding(const pb::Descriptor* type, base::View message,
+                             const pb::DescriptorPool& pool) {
+    base::FieldReader fields(message);
+    if (type == nullptr) {
+        const base::View content = fields.next() ? fields.bytes() : base::View();
+        return {content.begin(), content.end()};
+    }
+    const bool is_any = type->well_known_type() == pb::Descriptor::WELLKNOWNTYPE_ANY;
+    const pb::Descriptor* type_in_any = nullptr;
+    base::Bytes out;
+    for (size_t left = fields.remaining(); fields.next(); left = fields.remaining()) {
+        const pb::FieldDescriptor* field =
+            find_field(*type, static_cast<int>(fields.number()), pool);
+        if (is_any && field == type->field(0)) type_in_any = find_type_by_url(pool, fields.text());
+        if (field != nullptr &&
+            (is_any ? field == type->field(1) : field->message_type() != nullptr)) {
+            const base::Bytes inner = restore_encoding(is_any ? type_in_any : field->message_type(),
+                                                       fields.bytes(), pool);
+            put_value(out, *field, {.bytes = inner});
+        } else {
+            const base::View encoded = message.last(left).first(left - fields.remaining());
+            out.insert(out.end(), encoded.begin(), encoded.end());
+        }
+    }
+    return out;
+}
+
+base::Result<base::Bytes> convert_json(const pb::Descriptor& type, std::string_view json) {
+    const pb::DescriptorPool& pool = *type.file()->pool();
+    ConvertibleTypes types(pool);
     std::string message;
     pb::util::Status status;
     try {
         // Its parser limits the nesting to 100 levels.
-        status = pb::util::JsonToBinaryString(
-            resolver.get(), fmt::format("{}/{}", kTypeUrlPrefix, type.full_name()),
-            {json.data(), json.size()}, &message);
+        status = pb::util::JsonToBinaryString(&types, type_url(type.full_name()),
+                                              {json.data(), json.size()}, &message);
     } catch (const pb::FatalException&) {
         // After reporting this error, it goes on and fails one of its own checks.
         status = pb::util::InvalidArgumentError(
             R"(an Any of a well-known type can have only "@type" and one "value")");
     }
-    if (status.ok()) return message;
+    if (status.ok()) return restore_encoding(&type, base::as_bytes(message), pool);
     // The error starts with a path that may be empty, and may go on with lines of the input.
     const std::string error = status.message().ToString();
-    const std::string cause(absl::StripPrefix(error.substr(0, error.find('\n')), ": "));
-    return base::invalid(
-        fmt::format("the JSON is not a valid {}: {}", type.full_name(), excerpt(cause)));
+    std::string cause =
+        excerpt(std::string(absl::StripPrefix(error.substr(0, error.find('\n')), ": ")));
+    if (!types.unknown_url().empty())
+        cause += fmt::format(
+            R"(. The schema does not define {}, so an Any of that type can have only "@type" and )"
+            R"(its encoding in base64 as "value")",
+            excerpt(types.unknown_url()));
+    return base::invalid(fmt::format("the JSON is not a valid {}: {}", type.full_name(), cause));
 }
 
 /// The converter keeps the order of the keys, writes zeros and packs nothing. Equal keys must have
 /// the bytes that serializers write, or they would reach another partition and escape compaction.
 base::Result<std::string> encode_as_serializers_do(const pb::Descriptor& type,
-                                                   const std::string& converted) {
+                                                   base::View converted) {
     pb::DynamicMessageFactory factory;
     const std::unique_ptr<pb::Message> message(factory.GetPrototype(&type)->New());
     pb::io::ArrayInputStream array(converted.data(), static_cast<int>(converted.size()));
     pb::io::CodedInputStream input(&array);
     input.SetRecursionLimit(kMaxRecordDepth - 1);
     if (!message->ParsePartialFromCodedStream(&input))
-        return base::invalid(fmt::format(
-            "the JSON can't be encoded as {}: it sets a group, or exceeds {} levels of nesting",
-            type.full_name(), kMaxRecordDepth));
+        return base::invalid(
+            fmt::format("the JSON can't be encoded as {}: it exceeds {} levels of nesting",
+                        type.full_name(), kMaxRecordDepth));
     std::string encoded;
     {
         pb::io::StringOutputStream stream(&encoded);
@@ -88,7 +187,7 @@ base::Result<std::string> message_from_json(const pb::Descriptor& type, std::str
         return base::exhausted(
             fmt::format("the JSON text exceeds the limit of {} bytes", kMaxRecordJsonBytes));
     RETURN_IF_ERROR(check_well_known_types(*type.file()->pool()));
-    ASSIGN_OR_RETURN(const std::string converted, convert_json(type, json));
+    ASSIGN_OR_RETURN(const base::Bytes converted, convert_json(type, json));
     return encode_as_serializers_do(type, converted);
 }
 

@@ -56,7 +56,7 @@ void move_implied_types_last(Repeated<pb::DescriptorProto>& types,
 }
 
 /// Keeps the options that affect the encoding or the validity of declarations.
-void drop_other_options(pb::Message& options) {
+void drop_other_options(pb::Message& options, const std::string&) {
     Repeated<pb::UninterpretedOption>& written = written_options(options);
     const auto is_other = [](const pb::UninterpretedOption& option) {
         const std::string name = option_name(option);
@@ -83,20 +83,23 @@ void rename_similar_fields(Repeated<pb::DescriptorProto>& types) {
     }
 }
 
-/// Rearranges `proto` as LinkedFile describes, and adds it to `pool`.
-base::Result<const pb::FileDescriptor*> add_file(pb::DescriptorPool& pool, const std::string& name,
-                                                 pb::FileDescriptorProto& proto) {
+/// As LinkedFile describes.
+void rearrange(pb::FileDescriptorProto& proto, const std::string& name) {
     proto.set_name(name);
     proto.clear_source_code_info();
     sort_imports(proto);
     move_implied_types_last(*proto.mutable_message_type(), group_names(proto.extension()));
-    for (const std::string& path : proto.dependency())
+}
+
+base::Result<const pb::FileDescriptor*> add_file(pb::DescriptorPool& pool, const std::string& name,
+                                                 pb::FileDescriptorProto reduced) {
+    rearrange(reduced, name);
+    for (const std::string& path : reduced.dependency())
         if (pool.FindFileByName(path) == nullptr)
             return base::invalid(fmt::format(
                 "the import \"{}\" is not built in; register that file, and add a reference with "
                 "this name",
                 excerpt(path)));
-    pb::FileDescriptorProto reduced = proto;
     for_each_options(reduced, drop_other_options);
     if (reduced.syntax() == "proto3") rename_similar_fields(*reduced.mutable_message_type());
     FirstLinkError error;
@@ -112,7 +115,7 @@ base::Status add_reference(pb::DescriptorPool& pool, const ResolvedReference& re
         builtin_pool().FindFileByName(reference.name) != nullptr)
         return base::ok();
     ASSIGN_OR_RETURN(pb::FileDescriptorProto proto, parse_file(reference.text, limits, budget));
-    return add_file(pool, reference.name, proto).status();
+    return add_file(pool, reference.name, std::move(proto)).status();
 }
 
 void resolve_field(pb::FieldDescriptorProto& proto, const pb::FieldDescriptor& field) {
@@ -159,12 +162,19 @@ base::Result<LinkedFile> link_schema(const SchemaSource& source, const Limits& l
                                 fmt::format("in the reference \"{}\", {}", excerpt(reference.name),
                                             base::message(status)));
     }
+    Budget second_budget = budget;
     ASSIGN_OR_RETURN(pb::FileDescriptorProto proto, parse_file(source.text, limits, budget));
-    ASSIGN_OR_RETURN(linked.canonical_text, print_file(proto, KeyOrder::AsParsed));
-    if (linked.canonical_text.empty()) return base::invalid("the schema is empty");
     std::string name = "default";  // as in Confluent's descriptors
     while (linked.pool->FindFileByName(name) != nullptr) name += '_';
     ASSIGN_OR_RETURN(linked.file, add_file(*linked.pool, name, proto));
+    linked.from_descriptor = is_base64(source.text);
+    if (linked.from_descriptor) {
+        // Only now are its custom options known, as the file itself may define them.
+        ASSIGN_OR_RETURN(proto, parse_file(source.text, limits, second_budget, linked.pool.get()));
+    }
+    ASSIGN_OR_RETURN(linked.canonical_text, print_file(proto, KeyOrder::AsParsed));
+    if (linked.canonical_text.empty()) return base::invalid("the schema is empty");
+    rearrange(proto, name);
     resolve_file(proto, *linked.file);
     // A copy, because `proto` keeps the memory of its cleared source locations.
     linked.proto = proto;

@@ -15,6 +15,7 @@ struct LinkedFile {
     /// As from parse_file(), but with full type names, sorted imports and no source locations.
     pb::FileDescriptorProto proto;
     std::string canonical_text;
+    bool from_descriptor = false;
 };
 
 /// In both `file` and `proto`, the types of map and group fields come after the declared messages,

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "absl/strings/ascii.h"
+#include "registry/formats/protobuf/option_fields.h"
 #include "registry/formats/protobuf/options.h"
 
 namespace registry::protobuf {
@@ -17,12 +18,6 @@ void sort_by(Repeated<T>& elements, const Key& key) {
     for (T& element : elements) sorted.emplace(key(element), &element);
     auto position = elements.pointer_begin();
     for (const auto& entry : sorted) *position++ = entry.second;
-}
-
-void normalize_options(pb::Message& options) {
-    interpret_options(options);
-    uninterpret_options(options);
-    sort_by(written_options(options), option_name);
 }
 
 /// The name in JSON that a field has without the option `json_name`.
@@ -78,10 +73,14 @@ void normalize_message(pb::DescriptorProto& proto, const pb::Descriptor& type) {
 
 }  // namespace
 
-pb::FileDescriptorProto normalize(const LinkedFile& linked) {
+base::Result<pb::FileDescriptorProto> normalize(const LinkedFile& linked) {
     pb::FileDescriptorProto file = linked.proto;
     if (file.syntax().empty()) file.set_syntax("proto2");
-    for_each_options(file, normalize_options);
+    interpret_options(file, *linked.pool);
+    RETURN_IF_ERROR(uninterpret_options(file, *linked.pool));
+    for_each_options(file, [](pb::Message& options, const std::string&) {
+        sort_by(written_options(options), option_name);
+    });
     for (int i = 0; i < file.message_type_size(); ++i)
         normalize_message(*file.mutable_message_type(i), *linked.file->message_type(i));
     normalize_fields(*file.mutable_extension());

@@ -1,16 +1,12 @@
 #include "registry/formats/protobuf/options.h"
 
 #include <fmt/core.h>
-#include <google/protobuf/dynamic_message.h>
-#include <google/protobuf/text_format.h>
 
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <memory>
 
 #include "registry/formats/protobuf/bounds.h"
-#include "registry/formats/protobuf/builtins.h"
 #include "registry/formats/protobuf/tokens.h"
 
 namespace registry::protobuf {
@@ -102,86 +98,33 @@ class AggregateFormatter {
     KeyOrder order_;
 };
 
-std::string real_literal(double value) {
-    // libprotobuf's parser does not accept `-inf` here.
+template <class Real>
+std::string shortest_literal(Real value) {
+    // libprotobuf's parser accepts neither `-inf` nor `-nan` here.
     if (std::isinf(value)) return value < 0 ? "-1e999" : "1e999";
+    if (std::isnan(value)) return "nan";
     const std::string text = fmt::format("{}", value);
-    return text.find_first_of(".en") == std::string::npos ? text + ".0" : text;
+    return text.find_first_of(".e") == std::string::npos ? text + ".0" : text;
 }
 
-/// An empty message of the type of `options`, which also knows the built-in extensions.
-std::unique_ptr<pb::Message> new_builtin_options(const pb::Message& options) {
-    static auto* const factory = new pb::DynamicMessageFactory;
-    const pb::Descriptor* type = builtin_pool().FindMessageTypeByName(options.GetTypeName());
-    return std::unique_ptr<pb::Message>(factory->GetPrototype(type)->New());
-}
-
-/// The option as a field in Protobuf's text format, or nothing if its value is malformed.
-std::string option_as_text_format(const pb::UninterpretedOption& option) {
-    const auto value = option_value(option, KeyOrder::AsParsed);
-    if (!value.ok()) return "";
-    std::string text;
-    for (const auto& part : option.name()) {
-        std::string_view name = part.name_part();
-        if (name.starts_with('.')) name.remove_prefix(1);
-        if (!text.empty()) text += " { ";
-        text += part.is_extension() ? fmt::format("[{}]", name) : std::string(name);
-    }
-    return text + ": " + *value + std::string(std::max(option.name_size(), 1) - 1, '}');
-}
-
-/// The fields of a built-in option's message. They are all strings or messages.
-std::string aggregate_of(const pb::Message& message) {
-    const pb::Reflection& reflection = *message.GetReflection();
-    std::vector<const pb::FieldDescriptor*> fields;
-    reflection.ListFields(message, &fields);
-    std::string text;
-    for (const pb::FieldDescriptor* field : fields) {
-        text += field->name() + ": ";
-        if (!field->is_repeated()) {
-            text += string_literal(reflection.GetString(message, field)) + " ";
-            continue;
-        }
-        std::vector<std::string> items;
-        for (int i = 0; i < reflection.FieldSize(message, field); ++i)
-            items.push_back(
-                field->message_type() != nullptr
-                    ? "{" + aggregate_of(reflection.GetRepeatedMessage(message, field, i)) + "}"
-                    : string_literal(reflection.GetRepeatedString(message, field, i)));
-        if (field->is_map()) std::sort(items.begin(), items.end());
-        text += bracketed_lines('[', items, ']') + " ";
-    }
-    return text;
-}
-
-pb::UninterpretedOption as_written(const pb::Message& options, const pb::FieldDescriptor* field) {
-    const pb::Reflection& reflection = *options.GetReflection();
-    pb::UninterpretedOption option;
-    auto& name = *option.add_name();
-    name.set_name_part(field->is_extension() ? field->full_name() : field->name());
-    name.set_is_extension(field->is_extension());
-    if (field->message_type() != nullptr)
-        option.set_aggregate_value(aggregate_of(reflection.GetMessage(options, field)));
-    else if (field->type() == pb::FieldDescriptor::TYPE_STRING)
-        option.set_string_value(reflection.GetString(options, field));
-    else
-        pb::TextFormat::PrintFieldValueToString(options, field, -1,
-                                                option.mutable_identifier_value());
-    return option;
-}
-
-}  // namespace
-
-void for_each_options(pb::Message& proto, const std::function<void(pb::Message&)>& visit) {
+void visit_options(pb::Message& proto, std::string scope, const OptionsVisitor& visit) {
+    if (const auto* message = pb::DynamicCastToGenerated<pb::DescriptorProto>(&proto))
+        scope += (scope.empty() ? "" : ".") + message->name();
     const pb::Reflection& reflection = *proto.GetReflection();
     std::vector<const pb::FieldDescriptor*> fields;
     reflection.ListFields(proto, &fields);
     for (const pb::FieldDescriptor* field : fields) {
-        if (field->name() == "options") visit(*reflection.MutableMessage(&proto, field));
+        if (field->name() == "options") visit(*reflection.MutableMessage(&proto, field), scope);
         if (!field->is_repeated() || field->message_type() == nullptr) continue;
         for (int i = 0; i < reflection.FieldSize(proto, field); ++i)
-            for_each_options(*reflection.MutableRepeatedMessage(&proto, field, i), visit);
+            visit_options(*reflection.MutableRepeatedMessage(&proto, field, i), scope, visit);
     }
+}
+
+}  // namespace
+
+void for_each_options(pb::FileDescriptorProto& file, const OptionsVisitor& visit) {
+    visit_options(file, file.package(), visit);
 }
 
 Repeated<pb::UninterpretedOption>& written_options(pb::Message& options) {
@@ -193,35 +136,9 @@ Repeated<pb::UninterpretedOption>& written_options(pb::Message& options) {
 #pragma GCC diagnostic pop
 }
 
-void interpret_options(pb::Message& options) {
-    Repeated<pb::UninterpretedOption> written;
-    written.Swap(&written_options(options));
-    std::string interpreted;
-    for (pb::UninterpretedOption& option : written) {
-        const auto fields = new_builtin_options(options);
-        const std::string text = option_as_text_format(option);
-        if (!text.empty() && !text.starts_with("uninterpreted_option") &&
-            pb::TextFormat::ParseFromString(text, fields.get()))
-            fields->AppendToString(&interpreted);
-        else written_options(options).Add(std::move(option));
-    }
-    options.MergeFromString(interpreted);
-}
-
-void uninterpret_options(pb::Message& options) {
-    Repeated<pb::UninterpretedOption> others;
-    others.Swap(&written_options(options));
-    const auto builtin = new_builtin_options(options);
-    if (!builtin->ParseFromString(options.SerializeAsString())) builtin->Clear();
-    options.Clear();
-    std::vector<const pb::FieldDescriptor*> fields;
-    builtin->GetReflection()->ListFields(*builtin, &fields);
-    // Confluent's order is that of the declarations in descriptor.proto.
-    std::sort(fields.begin(), fields.end(), [](const auto* a, const auto* b) {
-        return std::pair(a->is_extension(), a->index()) < std::pair(b->is_extension(), b->index());
-    });
-    for (const auto* field : fields) written_options(options).Add(as_written(*builtin, field));
-    written_options(options).MergeFrom(others);
+void drop_written_options(pb::FileDescriptorProto& file) {
+    for_each_options(
+        file, [](pb::Message& options, const std::string&) { written_options(options).Clear(); });
 }
 
 std::string option_name(const pb::UninterpretedOption& option) {
@@ -241,6 +158,9 @@ base::Result<std::string> option_value(const pb::UninterpretedOption& option, Ke
     if (option.has_string_value()) return string_literal(option.string_value());
     return AggregateFormatter(option.aggregate_value(), order).message("", 1);
 }
+
+std::string real_literal(double value) { return shortest_literal(value); }
+std::string real_literal(float value) { return shortest_literal(value); }
 
 std::string string_literal(std::string_view bytes) {
     constexpr std::string_view kEscaped = "\a\b\f\n\r\t\v\\'\"";

@@ -6,6 +6,8 @@
 
 #include "absl/strings/escaping.h"
 #include "registry/formats/protobuf/bounds.h"
+#include "registry/formats/protobuf/builtins.h"
+#include "registry/formats/protobuf/option_fields.h"
 #include "registry/formats/protobuf/options.h"
 #include "registry/formats/protobuf/printer.h"
 
@@ -56,20 +58,19 @@ base::Result<pb::FileDescriptorProto> parse_text(std::string_view text, const Li
 }
 
 base::Result<pb::FileDescriptorProto> parse_descriptor(const std::string& bytes,
-                                                       const Limits& limits, Budget budget) {
+                                                       const Limits& limits, Budget budget,
+                                                       const pb::DescriptorPool* definitions) {
     pb::FileDescriptorProto file;
     if (!file.ParseFromString(bytes))
         return base::invalid(
             "the schema is neither a .proto text nor a FileDescriptorProto in base64");
-    if (file.syntax() == "editions")
-        return base::invalid("editions are not supported; use syntax proto2 or proto3");
+    if (file.syntax() == "editions") return base::invalid(std::string(kEditionsRefusal));
     RETURN_IF_ERROR(check_declarations(file, budget));
     file.clear_source_code_info();
-    for_each_options(file, [](pb::Message& options) {
-        // protoc leaves none, and nothing has checked their names or bounded their values.
-        written_options(options).Clear();
-        uninterpret_options(options);
-    });
+    // protoc leaves none, and nothing has checked their names or bounded their values.
+    drop_written_options(file);
+    RETURN_IF_ERROR(
+        uninterpret_options(file, definitions != nullptr ? *definitions : builtin_pool()));
     ASSIGN_OR_RETURN(const std::string text, print_file(file, KeyOrder::AsParsed));
     auto parsed = parse_text(text, limits);
     if (parsed.ok()) return parsed;
@@ -77,16 +78,24 @@ base::Result<pb::FileDescriptorProto> parse_descriptor(const std::string& bytes,
                         "in the text of the descriptor, " + base::message(parsed.status()));
 }
 
+/// A .proto text is never base64, as each statement has a semicolon or a brace.
+std::optional<std::string> from_base64(std::string_view text) {
+    std::string bytes;
+    if (!absl::Base64Unescape({text.data(), text.size()}, &bytes)) return std::nullopt;
+    return bytes;
+}
+
 }  // namespace
 
+bool is_base64(std::string_view text) { return from_base64(text).has_value(); }
+
 base::Result<pb::FileDescriptorProto> parse_file(std::string_view text, const Limits& limits,
-                                                 Budget& budget) {
-    // A .proto text is never base64, as each statement has a semicolon or a brace.
-    std::string bytes;
-    const bool is_descriptor = absl::Base64Unescape({text.data(), text.size()}, &bytes);
-    ASSIGN_OR_RETURN(pb::FileDescriptorProto file, is_descriptor
-                                                       ? parse_descriptor(bytes, limits, budget)
-                                                       : parse_text(text, limits));
+                                                 Budget& budget,
+                                                 const pb::DescriptorPool* definitions) {
+    const std::optional<std::string> bytes = from_base64(text);
+    ASSIGN_OR_RETURN(
+        pb::FileDescriptorProto file,
+        bytes ? parse_descriptor(*bytes, limits, budget, definitions) : parse_text(text, limits));
     RETURN_IF_ERROR(check_declarations(file, budget));
     return file;
 }

@@ -32,7 +32,7 @@ TEST(ProtobufParsing, RejectsInvalidTexts) {
             {proto3("message A {\n  int32 a = 1\n}"), "line 3, column 1: Expected \";\""},
             {proto3("message A {"), "missing '}'"},
             {"syntax = 'proto4';", "Unrecognized syntax"},
-            {"edition = '2023'; message A {}", "editions are not supported"},
+            {"edition = '2023'; message A {}", "editions are not supported. Write the file"},
             {proto3("message A { B b = 1; }"), "A.b: \"B\" is not defined"},
             {proto3("message A { bool a = 1; bool b = 1; }"), "number 1 has already been used"},
             {proto3("message A { bool a = 1; bool a = 2; }"), "already defined"},
@@ -62,7 +62,7 @@ TEST(ProtobufParsing, RejectsInvalidDescriptors) {
         absl::StatusCode::kInvalidArgument,
         {
             {descriptor("name: 'a.proto'"), "the schema is empty"},
-            {descriptor("syntax: 'editions'"), "editions are not supported"},
+            {descriptor("syntax: 'editions'"), "editions are not supported. Write the file"},
             {descriptor("message_type { name: 'A {} message B' }"), "not a valid name"},
             {field("type: TYPE_BOOL oneof_index: 3"), "a oneof that does not exist"},
             {field("type: TYPE_GROUP type_name: '.A'"), "the group has no type of its own"},

@@ -2,10 +2,13 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "absl/strings/escaping.h"
 #include "registry/formats/protobuf/compatibility.h"
 #include "registry/formats/protobuf/linker.h"
 #include "registry/formats/protobuf/normalize.h"
+#include "registry/formats/protobuf/option_fields.h"
 #include "registry/formats/protobuf/options.h"
 #include "registry/formats/protobuf/printer.h"
 #include "registry/formats/protobuf/record.h"
@@ -15,15 +18,29 @@ namespace registry {
 namespace protobuf {
 namespace {
 
-bool same_nested_indexes(const pb::Descriptor& type, const pb::Descriptor& other) {
+/// Of the messages within `written`, whose indexes are resolved in `read` of LinkedFile::proto.
+IndexMatch match_nested_indexes(const pb::Descriptor& written, const pb::DescriptorProto& read) {
+    IndexMatch worst = IndexMatch::Same;
+    for (int i = 0; i < written.nested_type_count(); ++i) {
+        const pb::Descriptor& nested = *written.nested_type(i);
+        if (nested.options().map_entry()) continue;
+        // Only the entry of a `map<K, V>` has this option as a field, and the text lacks that type.
+        if (i >= read.nested_type_size() || read.nested_type(i).options().map_entry())
+            worst = std::max(worst, IndexMatch::Unresolved);
+        else if (read.nested_type(i).name() != nested.name()) return IndexMatch::OtherMessage;
+        else worst = std::max(worst, match_nested_indexes(nested, read.nested_type(i)));
+    }
+    return worst;
+}
+
+bool has_message_after_map_entry(const pb::Descriptor& type) {
+    bool after_entry = false;
     for (int i = 0; i < type.nested_type_count(); ++i) {
         const pb::Descriptor& nested = *type.nested_type(i);
-        if (nested.options().map_entry()) continue;
-        const pb::Descriptor* twin = other.FindNestedTypeByName(nested.name());
-        if (twin == nullptr || twin->index() != i || !same_nested_indexes(nested, *twin))
-            return false;
+        if (nested.options().map_entry()) after_entry = true;
+        else if (after_entry || has_message_after_map_entry(nested)) return true;
     }
-    return true;
+    return false;
 }
 
 /// libprotobuf logs what it dislikes in its input, so its calls are made under a LogSilencer.
@@ -37,28 +54,38 @@ class ProtobufSchema final : public Schema {
 
     std::string normalized_text() const override {
         const pb::LogSilencer silencer;
-        return print_file(normalize(linked_), KeyOrder::Sorted).value_or(linked_.canonical_text);
+        const auto normalized = normalize(linked_);
+        if (!normalized.ok()) return linked_.canonical_text;
+        return print_file(*normalized, KeyOrder::Sorted).value_or(linked_.canonical_text);
     }
 
     std::string serialized_text() const override {
         const pb::LogSilencer silencer;
         pb::FileDescriptorProto file = linked_.proto;
-        for_each_options(file, [](pb::Message& options) {
-            interpret_options(options);
-            // A client would fail on those that it can't resolve.
-            written_options(options).Clear();
-        });
+        interpret_options(file, *linked_.pool);
+        // A client would fail on those that it can't resolve.
+        drop_written_options(file);
         return absl::Base64Escape(file.SerializeAsString());
     }
 
-    bool has_message_indexes_of(const Schema& other) const override {
-        if (other.type() != type()) return false;
-        const pb::FileDescriptor& other_file = static_cast<const ProtobufSchema&>(other).file();
-        if (other_file.message_type_count() != file().message_type_count()) return false;
+    bool is_descriptor() const override { return linked_.from_descriptor; }
+
+    bool normalizing_changes_indexes() const override {
         for (int i = 0; i < file().message_type_count(); ++i)
-            if (!same_nested_indexes(*file().message_type(i), *other_file.message_type(i)))
-                return false;
-        return true;
+            if (has_message_after_map_entry(*file().message_type(i))) return true;
+        return false;
+    }
+
+    IndexMatch match_indexes(const Schema& writer) const override {
+        if (writer.type() != type()) return IndexMatch::OtherMessage;
+        const pb::FileDescriptor& written = static_cast<const ProtobufSchema&>(writer).file();
+        if (written.message_type_count() != file().message_type_count())
+            return IndexMatch::OtherMessage;
+        IndexMatch worst = IndexMatch::Same;
+        for (int i = 0; i < written.message_type_count(); ++i)
+            worst = std::max(worst, match_nested_indexes(*written.message_type(i),
+                                                         linked_.proto.message_type(i)));
+        return worst;
     }
 
     base::Status validate(base::View payload) const override {
@@ -104,7 +131,8 @@ class ProtobufSchema final : public Schema {
         if (name.starts_with('.')) name.remove_prefix(1);
         for (const std::string& prefix : {std::string(), file().package() + "."}) {
             const auto* message = linked_.pool->FindMessageTypeByName(prefix + std::string(name));
-            if (message != nullptr && message->file() == &file()) return message;
+            if (message != nullptr && message->file() == &file() && !message->options().map_entry())
+                return message;
         }
         std::string names = file().message_type(0)->full_name();
         for (int i = 1; i < file().message_type_count(); ++i)

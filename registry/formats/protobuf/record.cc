@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "base/varint.h"
 #include "registry/formats/schema.h"
@@ -50,6 +51,12 @@ base::Result<const pb::Descriptor*> take_message_indexes(const pb::FileDescripto
                                              type == nullptr ? "the schema" : type->full_name(),
                                              *index));
         type = type == nullptr ? file.message_type(*index) : type->nested_type(*index);
+        if (type->options().map_entry())
+            return base::invalid(fmt::format(
+                "the message indexes select {}, the entry of a map, so the serializer numbers "
+                "nested messages in another way than the registered text; let it register its own "
+                "schema, or declare the maps after the nested messages",
+                type->full_name()));
     }
     return type;
 }
@@ -63,12 +70,53 @@ void put_message_indexes(base::Bytes& out, const pb::Descriptor& type) {
     for (const int index : indexes) base::put_zigzag(out, index);
 }
 
+void put_value(base::Bytes& out, const pb::FieldDescriptor& field, const WireValue& value) {
+    const Wire::WireType wire_type = wire_type_of(field);
+    if (wire_type == Wire::WIRETYPE_LENGTH_DELIMITED)
+        return base::put_field(out, field.number(), value.bytes);
+    base::put_varint(out, Wire::MakeTag(field.number(), wire_type));
+    if (wire_type == Wire::WIRETYPE_VARINT) {
+        base::put_varint(out, value.number);
+    } else if (wire_type == Wire::WIRETYPE_START_GROUP) {
+        out.insert(out.end(), value.bytes.begin(), value.bytes.end());
+        base::put_varint(out, Wire::MakeTag(field.number(), Wire::WIRETYPE_END_GROUP));
+    } else {
+        for (int i = 0; i < (wire_type == Wire::WIRETYPE_FIXED32 ? 4 : 8); ++i)
+            out.push_back(static_cast<std::byte>(value.number >> 8 * i & 0xFF));
+    }
+}
+
+std::string integer_text(const pb::FieldDescriptor& field, uint64_t number) {
+    using Type = pb::FieldDescriptor;
+    const auto low = static_cast<uint32_t>(number);
+    if (field.type() == Type::TYPE_SINT64) return std::to_string(base::unzigzag(number));
+    if (field.type() == Type::TYPE_SINT32) return std::to_string(base::unzigzag(low));
+    switch (field.cpp_type()) {
+        case Type::CPPTYPE_INT64:
+            return std::to_string(static_cast<int64_t>(number));
+        case Type::CPPTYPE_UINT64:
+            return std::to_string(number);
+        case Type::CPPTYPE_UINT32:
+            return std::to_string(low);
+        default:
+            return std::to_string(static_cast<int32_t>(low));
+    }
+}
+
+const pb::FieldDescriptor* find_field(const pb::Descriptor& type, int number,
+                                      const pb::DescriptorPool& pool) {
+    const pb::FieldDescriptor* field = type.FindFieldByNumber(number);
+    if (field != nullptr || type.extension_range_count() == 0) return field;
+    return pool.FindExtensionByNumber(&type, number);
+}
+
+const pb::Descriptor* find_type_by_url(const pb::DescriptorPool& pool, std::string_view url) {
+    return pool.FindMessageTypeByName(std::string(url.substr(url.rfind('/') + 1)));
+}
+
 bool KnownFields::next() {
     for (size_t left = reader_.remaining(); reader_.next(); left = reader_.remaining()) {
-        const int number = static_cast<int>(reader_.number());
-        field_ = type_.FindFieldByNumber(number);
-        if (field_ == nullptr && type_.extension_range_count() > 0)
-            field_ = type_.file()->pool()->FindExtensionByNumber(&type_, number);
+        field_ = find_field(type_, static_cast<int>(reader_.number()), pool_);
         if (field_ != nullptr)
             return read_value(message_.last(left).first(left - reader_.remaining()));
     }
@@ -94,6 +142,32 @@ bool KnownFields::read_value(base::View encoded) {
         value_.bytes = encoded.first(encoded.size() - base::varint_size(reader_.tag()));
     }
     return true;
+}
+
+base::Status FieldValues::read(const pb::Descriptor& type, std::span<const WireValue> parts) {
+    std::map<const pb::OneofDescriptor*, int> chosen;
+    for (const WireValue& part : parts) {
+        KnownFields fields(type, part.bytes, pool_);
+        while (fields.next()) {
+            const pb::FieldDescriptor& field = fields.field();
+            if (field.containing_oneof() != nullptr) {
+                const int previous =
+                    std::exchange(chosen[field.containing_oneof()], field.number());
+                if (previous != field.number()) fields_.erase(previous);
+            }
+            Occurrences& occurrences = fields_[field.number()];
+            occurrences.field = &field;
+            occurrences.values.push_back(fields.value());
+        }
+        RETURN_IF_ERROR(fields.status());
+    }
+    return base::ok();
+}
+
+std::span<const WireValue> FieldValues::all(int number) const {
+    const auto found = fields_.find(number);
+    if (found == fields_.end()) return {};
+    return found->second.values;
 }
 
 bool take_packed(const pb::FieldDescriptor& field, base::View& packed, uint64_t& number) {
@@ -131,7 +205,7 @@ base::Status RecordValidator::validate(const pb::Descriptor& type, base::View me
                                        size_t depth) const {
     if (depth > kMaxRecordDepth) return record_depth_error();
     std::set<const pb::FieldDescriptor*> present;
-    KnownFields fields(type, message);
+    KnownFields fields(type, message, *type.file()->pool());
     while (fields.next()) {
         RETURN_IF_ERROR(validate_value(fields.field(), fields.value(), depth));
         if (fields.field().is_required()) present.insert(&fields.field());

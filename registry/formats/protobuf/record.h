@@ -1,6 +1,8 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <span>
+#include <string>
 #include <vector>
 
 #include "base/bytes.h"
@@ -26,11 +28,22 @@ struct WireValue {
     bool packed = false;
 };
 
+/// Appends one occurrence of `field`, not packed.
+void put_value(base::Bytes& out, const pb::FieldDescriptor& field, const WireValue& value);
+/// The value of an integer or enum field, in decimal.
+std::string integer_text(const pb::FieldDescriptor& field, uint64_t number);
+
+/// A field of `type`, one of its extensions in `pool`, or null.
+const pb::FieldDescriptor* find_field(const pb::Descriptor& type, int number,
+                                      const pb::DescriptorPool& pool);
+/// The type that the URL of an `Any` names, or null.
+const pb::Descriptor* find_type_by_url(const pb::DescriptorPool& pool, std::string_view url);
+
 /// Iterates over the occurrences of known fields and extensions in a message.
 class KnownFields {
   public:
-    KnownFields(const pb::Descriptor& type, base::View message)
-        : type_(type), message_(message), reader_(message) {}
+    KnownFields(const pb::Descriptor& type, base::View message, const pb::DescriptorPool& pool)
+        : type_(type), pool_(pool), message_(message), reader_(message) {}
 
     /// False at the end, and at the first error.
     bool next();
@@ -43,11 +56,37 @@ class KnownFields {
     bool read_value(base::View encoded);
 
     const pb::Descriptor& type_;
+    const pb::DescriptorPool& pool_;
     base::View message_;
     base::FieldReader reader_;
     const pb::FieldDescriptor* field_ = nullptr;
     WireValue value_;
     base::Status status_;
+};
+
+/// The occurrences of each known field in one message.
+class FieldValues {
+  public:
+    struct Occurrences {
+        const pb::FieldDescriptor* field = nullptr;
+        std::vector<WireValue> values;
+    };
+
+    /// `pool` has the extensions.
+    explicit FieldValues(const pb::DescriptorPool& pool) : pool_(pool) {}
+
+    /// A message that occurs several times is the concatenation of its `parts`.
+    base::Status read(const pb::Descriptor& type, std::span<const WireValue> parts);
+
+    std::span<const WireValue> all(int number) const;
+    WireValue last(int number) const {
+        return all(number).empty() ? WireValue{} : all(number).back();
+    }
+    const std::map<int, Occurrences>& by_number() const { return fields_; }
+
+  private:
+    const pb::DescriptorPool& pool_;
+    std::map<int, Occurrences> fields_;
 };
 
 /// Takes the next of `field`'s packed numbers. False if it is cut short.

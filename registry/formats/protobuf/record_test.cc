@@ -145,7 +145,37 @@ TEST(ProtobufRecords, ConvertsProto2) {
     const std::string json = R"({"ID":"1","items":{"k":{"size":"S"}},"note":[],"codes":[-1]})";
     EXPECT_EQ(round_trip(schema, json), json);
     EXPECT_THAT(round_trip(schema, "{}"), HasSubstr("missing field"));
-    EXPECT_THAT(round_trip(schema, R"({"id":1,"note":[{}]})"), HasSubstr("it sets a group"));
+}
+
+TEST(ProtobufRecords, EncodesGroupsAndExtensions) {
+    const SchemaPtr schema = parsed(
+        proto2("package p; import 'google/protobuf/any.proto'; enum E { X = 1; } message A { "
+               "repeated group G = 1 { optional group H = 2 { optional int32 n = 3; } } "
+               "optional google.protobuf.Any any = 4; extensions 5 to 9; } "
+               "extend A { repeated E e = 5 [packed = true]; optional A a = 6; optional group I = "
+               "7 {} }"));
+    const std::string json = R"({"g":[{"h":{"n":1}},{}],"any":{"@type":"/p.A","g":[{}]},)"
+                             R"("[p.e]":["X","X"],"[p.a]":{"g":[{}]},"[p.i]":{}})";
+    const base::Bytes payload =
+        from_hex("00 0b 13 1801 14 0c 0b0c 220a 0a042f702e41 12020b0c 2a020101 32020b0c 3b3c");
+    EXPECT_EQ(decoded(schema, payload), json);
+    EXPECT_EQ(schema->from_json(json, "").value_or(base::Bytes()), payload);
+}
+
+TEST(ProtobufRecords, EncodesAnAnyOfAnUnknownTypeFromBase64) {
+    const SchemaPtr schema = with_fields("google.protobuf.Any a = 1;");
+    for (const char* json : {R"({"a":{"@type":"type.googleapis.com/X","value":"CAE="}})",
+                             R"({"a":{"@type":"example.com/x/X","value":""}})"})
+        EXPECT_EQ(round_trip(schema, json), json);
+    EXPECT_THAT(round_trip(schema, R"({"a":{"@type":"/X","n":1}})"),
+                HasSubstr("The schema does not define /X, so an Any of that type can have only"));
+}
+
+TEST(ProtobufRecords, AMapEntryIsNoRecord) {
+    const SchemaPtr schema = parsed(proto3("message A { map<bool, A> m = 1; message B {} }"));
+    // A serializer that counts the entry type means B.
+    EXPECT_THAT(decoded(schema, from_hex("04 00 02")), HasSubstr("select A.MEntry, the entry of"));
+    EXPECT_THAT(round_trip(schema, "{}", "A.MEntry"), HasSubstr("has no message A.MEntry"));
 }
 
 TEST(ProtobufRecords, ValidationNamesTheField) {

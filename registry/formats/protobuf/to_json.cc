@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "base/varint.h"
 #include "registry/formats/json_text.h"
 #include "registry/formats/protobuf/builtins.h"
 #include "registry/formats/protobuf/record.h"
@@ -17,46 +16,6 @@
 
 namespace registry::protobuf {
 namespace {
-
-using WireValues = std::vector<WireValue>;
-
-/// The occurrences of each field in one message.
-class FieldValues {
-  public:
-    /// A message that occurs several times is the concatenation of its `parts`.
-    base::Status read(const pb::Descriptor& type, std::span<const WireValue> parts) {
-        std::map<const pb::OneofDescriptor*, int> chosen;
-        for (const WireValue& part : parts) {
-            KnownFields fields(type, part.bytes);
-            while (fields.next()) {
-                const pb::FieldDescriptor& field = fields.field();
-                if (field.containing_oneof() != nullptr) {
-                    const int previous =
-                        std::exchange(chosen[field.containing_oneof()], field.number());
-                    if (previous != field.number()) values_.erase(previous);
-                }
-                values_[field.number()].push_back(fields.value());
-                if (field.is_extension()) extensions_[field.number()] = &field;
-            }
-            RETURN_IF_ERROR(fields.status());
-        }
-        return base::ok();
-    }
-
-    std::span<const WireValue> all(int number) const {
-        const auto found = values_.find(number);
-        if (found == values_.end()) return {};
-        return found->second;
-    }
-    WireValue last(int number) const {
-        return all(number).empty() ? WireValue{} : all(number).back();
-    }
-    const std::map<int, const pb::FieldDescriptor*>& extensions() const { return extensions_; }
-
-  private:
-    std::map<int, WireValues> values_;
-    std::map<int, const pb::FieldDescriptor*> extensions_;
-};
 
 void append_text(std::string& out, std::string_view bytes) {
     append_json_string(out, base::to_utf8(bytes));
@@ -79,13 +38,11 @@ void append_scalar(std::string& out, const pb::FieldDescriptor& field, const Wir
         case Type::TYPE_FLOAT:
             return append_json_number(out, std::bit_cast<float>(low));
         case Type::TYPE_INT64:
-        case Type::TYPE_SFIXED64:
-            return append_text(out, std::to_string(static_cast<int64_t>(value.number)));
+        case Type::TYPE_SINT64:
         case Type::TYPE_UINT64:
         case Type::TYPE_FIXED64:
-            return append_text(out, std::to_string(value.number));
-        case Type::TYPE_SINT64:
-            return append_text(out, std::to_string(base::unzigzag(value.number)));
+        case Type::TYPE_SFIXED64:
+            return append_text(out, integer_text(field, value.number));
         case Type::TYPE_STRING:
             return append_text(out, text);
         case Type::TYPE_BYTES:
@@ -95,15 +52,8 @@ void append_scalar(std::string& out, const pb::FieldDescriptor& field, const Wir
         case Type::TYPE_BOOL:
             out += value.number != 0 ? "true" : "false";
             return;
-        case Type::TYPE_SINT32:
-            out += std::to_string(base::unzigzag(low));
-            return;
-        case Type::TYPE_UINT32:
-        case Type::TYPE_FIXED32:
-            out += std::to_string(low);
-            return;
         default:
-            out += std::to_string(static_cast<int32_t>(low));
+            out += integer_text(field, value.number);
     }
 }
 
@@ -156,7 +106,7 @@ class RecordPrinter {
     base::Status print_message(const pb::Descriptor& type, std::span<const WireValue> parts,
                                size_t depth) {
         if (depth > kMaxRecordDepth) return record_depth_error();
-        FieldValues values;
+        FieldValues values(*type.file()->pool());
         RETURN_IF_ERROR(values.read(type, parts));
         if (is_well_known(type)) return print_well_known(type, values, depth);
         out_ += '{';
@@ -175,9 +125,11 @@ class RecordPrinter {
             print_key(field.json_name());
             RETURN_IF_ERROR(print_field(field, values, depth));
         }
-        for (const auto& extension : values.extensions()) {
-            print_key("[" + extension.second->full_name() + "]");
-            RETURN_IF_ERROR(print_field(*extension.second, values, depth));
+        for (const auto& present : values.by_number()) {
+            const pb::FieldDescriptor& field = *present.second.field;
+            if (!field.is_extension()) continue;
+            print_key("[" + field.full_name() + "]");
+            RETURN_IF_ERROR(print_field(field, values, depth));
         }
         out_ += '}';
         return check_size();
@@ -224,7 +176,7 @@ class RecordPrinter {
                            size_t depth) {
         std::map<std::string, const WireValue*> entries;
         for (const WireValue& entry : all) {
-            FieldValues values;
+            FieldValues values(*type.file()->pool());
             RETURN_IF_ERROR(values.read(type, {&entry, 1}));
             std::string key;
             append_scalar(key, *type.map_key(), values.last(type.map_key()->number()));
@@ -232,7 +184,7 @@ class RecordPrinter {
         }
         out_ += '{';
         for (const auto& entry : entries) {
-            FieldValues values;
+            FieldValues values(*type.file()->pool());
             RETURN_IF_ERROR(values.read(type, {entry.second, 1}));
             if (out_.back() != '{') out_ += ',';
             out_ += entry.first + ':';
@@ -277,10 +229,9 @@ class RecordPrinter {
         }
         out_ += "{\"@type\":";
         append_text(out_, url);
-        const pb::Descriptor* type =
-            pool_.FindMessageTypeByName(std::string(url.substr(url.rfind('/') + 1)));
+        const pb::Descriptor* type = find_type_by_url(pool_, url);
         if (type != nullptr && !is_well_known(*type)) {
-            FieldValues members;
+            FieldValues members(*type->file()->pool());
             RETURN_IF_ERROR(members.read(*type, {&content, 1}));
             return print_members(*type, members, depth + 1);
         }
