@@ -40,7 +40,10 @@ class ExtensionFinder {
 
     /// The extension of `type` that `name` means within `scope`, or null.
     const Field* find(const pb::Descriptor& type, std::string_view name, std::string_view scope) {
-        if (name.starts_with('.')) return find(type, name.substr(1), "");
+        if (name.starts_with('.')) {
+            name.remove_prefix(1);
+            scope = "";
+        }
         while (name.size() <= kMaxNameBytes && searches_.spend()) {
             const Field* field = pool_.FindExtensionByName(
                 fmt::format("{}{}{}", scope, scope.empty() ? "" : ".", name));

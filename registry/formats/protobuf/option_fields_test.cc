@@ -167,6 +167,9 @@ TEST(ProtobufOptions, TheirNestingAndTextAreBounded) {
     EXPECT_THAT(base::message(try_parse(as_sent(compiled(text))).status()),
                 HasSubstr("the options exceed the limit"));
     EXPECT_EQ(parsed(text)->normalized_text(), parsed(text)->canonical_text());
+
+    const std::string dots(150'000, '.');
+    EXPECT_THAT(normalized_with("(rule) = { [" + dots + "note]: 'n' }"), HasSubstr("..note]"));
 }
 
 TEST(ProtobufOptions, AMutatedEncodingIsRefusedOrKeptInTheStoredText) {
