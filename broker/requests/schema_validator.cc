@@ -131,21 +131,21 @@ void SchemaValidator::check_on_worker(const PendingPtr& pending,
         pending->shard.post([this, pending, &state, used = std::move(used),
                              verdict = std::move(check.verdict())]() mutable {
             if (state.stopped) return;
-            keep_parsed(state, std::move(used));
+            keep_parsed(state, used);
             on_verdict(pending, std::move(verdict), /*is_quick=*/false);
         });
     });
 }
 
-void SchemaValidator::keep_parsed(ShardState& state, ParsedSchemas schemas) {
-    for (auto& [stored, entry] : schemas) {
+void SchemaValidator::keep_parsed(ShardState& state, const ParsedSchemas& schemas) {
+    for (const auto& [stored, entry] : schemas) {
         if (state.parsed.contains(stored)) continue;
         if (state.parsed_bytes + entry.second.bytes > kMaxParsedBytesPerShard) {
             state.parsed.clear();
             state.parsed_bytes = 0;
         }
         state.parsed_bytes += entry.second.bytes;
-        state.parsed[stored] = std::move(entry);
+        state.parsed[stored] = entry;
     }
 }
 

@@ -83,7 +83,7 @@ class SchemaValidator {
     void catch_up(const PendingPtr&);
     void on_caught_up(const PendingPtr&, const base::Result<registry::Snapshot>&);
     void check_on_worker(const PendingPtr&, const registry::Snapshot&);
-    static void keep_parsed(ShardState&, ParsedSchemas);
+    static void keep_parsed(ShardState&, const ParsedSchemas&);
     void finish(const PendingPtr&, std::optional<kafka::BatchRefused>);
 
     SchemaRegistry& registry_;

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <ranges>
 #include <set>
 #include <string>
 
@@ -76,8 +77,8 @@ class ApiTest : public testing::Test {
     void compact_and_reload() {
         std::set<std::string> keys;
         std::vector<Record> kept;
-        for (auto at = log.rbegin(); at != log.rend(); ++at) {
-            if (keys.insert(at->key).second && at->value) kept.insert(kept.begin(), *at);
+        for (const Record& record : std::views::reverse(log)) {
+            if (keys.insert(record.key).second && record.value) kept.insert(kept.begin(), record);
         }
         log = kept;
         state = State();

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <ranges>
 
 #include "registry/core/json_writer.h"
 #include "registry/core/subject.h"
@@ -104,8 +105,7 @@ Prediction Model::register_schema(const Request& request, Subject& subject) {
 bool Model::is_compatible(const Subject& subject, const Content& content) {
     const Compatibility level = subject.level.value_or(Compatibility::backward);
     if (level == Compatibility::none) return true;
-    for (auto at = subject.versions.rbegin(); at != subject.versions.rend(); ++at) {
-        const Entry& old = at->second;
+    for (const auto& [version, old] : std::views::reverse(subject.versions)) {
         if (old.deleted) continue;
         if (level == Compatibility::backward) return can_read(content, old.content);
         if (!can_read(content, old.content) || !can_read(old.content, content)) return false;
