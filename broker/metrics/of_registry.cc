@@ -48,6 +48,10 @@ Section of_registry() {
             {"moldau_schema_registry_conflicts_total", Kind::counter, "decisions", none,
              "Changes that were decided again because another broker wrote first.",
              add_registry_figure<&Of::conflicts>},
+            {"moldau_schema_registry_stale_responses_total", Kind::counter, "responses", none,
+             "Responses from this broker's last known state, because the topic's leader did not "
+             "respond.",
+             add_registry_figure<&Of::stale_responses>},
             {"moldau_schema_registry_waiting_jobs", Kind::gauge, "jobs", none,
              "Jobs that wait for the thread that parses and compares schemas; at most 256.",
              add_registry_figure<&Of::waiting_jobs>},

@@ -22,6 +22,7 @@ struct RegistryFigures {
     uint64_t failed_logins = 0;
     uint64_t denials = 0;
     uint64_t conflicts = 0;
+    uint64_t stale_responses = 0;
     size_t waiting_jobs = 0;
     size_t subjects = 0;
     size_t schemas = 0;

@@ -81,7 +81,7 @@ void Replayer::read_later(const base::Status& cause) {
     const base::InstantMs since = failing_since_.value_or(shard_.now());
     failing_since_ = since;
     if (shard_.now() - since >= kWarnAfterMs && !std::exchange(warned_, true))
-        spdlog::warn("[schema registry] its topic can't be read, only known ids are served: {}",
+        spdlog::warn("[schema registry] its topic can't be read, only known schemas are served: {}",
                      base::message(cause));
     read_timer_ = shard_.after(std::chrono::milliseconds(kReadBackoff.delay_ms(read_failures_++)),
                                [this] { read(); });
@@ -127,9 +127,15 @@ void Replayer::reset() {
     observer_(view_, {});
 }
 
-void Replayer::catch_up(Done done) {
+void Replayer::catch_up(Done done, Fallback without_leader) {
     if (stopped_) return done(base::unavailable("the broker is stopping"));
     waiters_.push_back({std::move(done), shard_.now() + kCatchUpTimeoutMs, queries_ + 1});
+    if (without_leader) {
+        const auto waiter = std::prev(waiters_.end());
+        waiter->without_leader = std::move(without_leader);
+        waiter->leader_timer = shard_.after(std::chrono::milliseconds(kLeaderTimeoutMs),
+                                            [this, waiter] { fall_back(waiter); });
+    }
     if (waiters_.size() == 1) watch_deadlines();
     query_end();
 }
@@ -163,6 +169,13 @@ void Replayer::on_end(const base::Result<base::Offset>& end) {
     if (read_timer_ && view_.end < *end) read();
     release_waiters();
     query_end();
+}
+
+void Replayer::fall_back(std::list<Waiter>::iterator waiter) {
+    if (waiter->end || !view_.loaded) return;
+    Fallback without_leader = std::move(waiter->without_leader);
+    waiters_.erase(waiter);
+    without_leader(view_.state);
 }
 
 void Replayer::release_waiters() {

@@ -33,6 +33,8 @@ struct BatchId {
 class Replayer {
   public:
     static constexpr base::InstantMs kCatchUpTimeoutMs = 5000;
+    /// Longer than an election after a broker has died.
+    static constexpr base::InstantMs kLeaderTimeoutMs = 1000;
 
     /// Runs work on another thread.
     using Offload = std::function<void(base::Function<void()>)>;
@@ -46,10 +48,12 @@ class Replayer {
     void stop();
 
     const View& view() const { return view_; }
-    /// Delivers a state with all records that were committed before this call. Concurrent calls
-    /// share their queries of the leader.
     using Done = base::Function<void(base::Result<registry::Snapshot>)>;
-    void catch_up(Done done);
+    using Fallback = base::Function<void(registry::Snapshot)>;
+    /// Delivers a state with all records that were committed before this call. Concurrent calls
+    /// share their queries of the leader. If the leader has not responded within kLeaderTimeoutMs
+    /// and the view is loaded, `without_leader`, if set, gets the view's state in place of `done`.
+    void catch_up(Done done, Fallback without_leader = nullptr);
 
   private:
     struct Waiter {
@@ -57,6 +61,8 @@ class Replayer {
         base::InstantMs deadline = 0;
         uint64_t query = 0;  // the first one that began after it
         std::optional<base::Offset> end = std::nullopt;
+        Fallback without_leader = nullptr;
+        std::unique_ptr<io::Timer> leader_timer = nullptr;
     };
     struct Replayed {
         registry::Snapshot state;
@@ -74,6 +80,7 @@ class Replayer {
 
     void query_end();
     void on_end(const base::Result<base::Offset>&);
+    void fall_back(std::list<Waiter>::iterator);
     void release_waiters();
     void fail_waiters(const base::Status&, base::InstantMs due_by);
     void watch_deadlines();

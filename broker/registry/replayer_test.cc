@@ -18,6 +18,14 @@ class ReplayerTest : public testing::Test, protected FakeCluster {
         broker.replayer.catch_up([out](CaughtUp state) { *out = std::move(state); });
         return out;
     }
+    /// kAborted once it has fallen back.
+    static std::shared_ptr<CaughtUp> catch_up_or_fall_back(FakeBroker& broker) {
+        auto out = std::make_shared<CaughtUp>();
+        broker.replayer.catch_up(
+            [out](CaughtUp state) { *out = std::move(state); },
+            [out](const registry::Snapshot&) { *out = absl::AbortedError(""); });
+        return out;
+    }
     static size_t schemas_of(const FakeBroker& broker) {
         return broker.replayer.view().state->counts().schemas;
     }
@@ -58,6 +66,23 @@ TEST_F(ReplayerTest, WithoutALeaderItFailsWithTheCauseAndKeepsItsState) {
     EXPECT_TRUE(absl::IsDeadlineExceeded(state->status()));
     EXPECT_THAT(base::message(state->status()), testing::HasSubstr("LEADER_NOT_AVAILABLE"));
     EXPECT_EQ(schemas_of(b), 1);
+}
+
+TEST_F(ReplayerTest, FallsBackOnlyIfItIsLoadedAndTheLeaderDoesNotRespond) {
+    c.log.read_error = c.log.end_error = base::unavailable("cut");
+    pass(10);
+    b.log.read_error = base::unavailable("cut");
+    a.add(1);
+    pass(100);
+    a.log.end_error = base::unavailable("cut");
+    const auto leaderless = catch_up_or_fall_back(a), strict = catch_up(a);
+    const auto lagging = catch_up_or_fall_back(b), unloaded = catch_up_or_fall_back(c);
+    pass(Replayer::kLeaderTimeoutMs - 10);
+    EXPECT_TRUE(absl::IsUnknown(leaderless->status()));
+    pass(Replayer::kCatchUpTimeoutMs);
+    EXPECT_TRUE(absl::IsAborted(leaderless->status()));
+    for (const auto& state : {strict, lagging, unloaded})
+        EXPECT_TRUE(absl::IsDeadlineExceeded(state->status()));
 }
 
 TEST_F(ReplayerTest, AnErrorThatNeedsAnOperatorIsNotRetried) {

@@ -137,11 +137,11 @@ void Service::handle(const http::Request& http, std::shared_ptr<const Principal>
         return respond(*request, run(*request, *view.state, nullptr).response);
     // Halfway through the first replay, an id may still have a schema that an import has replaced.
     if (operation.consistency != api::Consistency::cached || !view.loaded)
-        return run_when_current(request);
+        return run_with_fallback(request);
 
     auto on_outcome = [this, request](base::Result<api::Outcome> outcome) {
         if (!outcome.ok()) return respond(*request, store_error(outcome.status()));
-        if (outcome->response.status != 200) return run_when_current(request);
+        if (outcome->lag_tolerance != api::LagTolerance::always) return run_with_fallback(request);
         respond(*request, std::move(outcome->response));
     };
     if (operation.slow) run_on_worker(request, std::move(view.state), std::move(on_outcome));
@@ -161,19 +161,45 @@ void Service::deny(Request& request, const Caller::Denial& denial) {
     respond(request, api::error_response(forbidden, denial.message));
 }
 
-void Service::run_when_current(RequestPtr request) {
-    catch_up([this, request = std::move(request)](base::Result<registry::Snapshot> state) {
+void Service::run_when_current(RequestPtr request, Replayer::Fallback without_leader) {
+    if (!serving_) return respond(*request, store_error(not_serving()));
+    auto done = [this, request = std::move(request)](base::Result<registry::Snapshot> state) {
         if (!state.ok()) return respond(*request, store_error(state.status()));
         if (request->operation.consistency == api::Consistency::write) return write(request);
-        // Even a quick query copies a schema, which is no work for a shard that serves records.
-        if (!request->operation.slow)
-            return threads_->block([this, request, state = *std::move(state)] {
-                respond(*request, run(*request, *state, nullptr).response);
-            });
-        run_on_worker(request, *std::move(state), [this, request](base::Result<api::Outcome> out) {
+        run_off_shard(request, *std::move(state), [this, request](base::Result<api::Outcome> out) {
             respond(*request, out.ok() ? std::move(out->response) : store_error(out.status()));
         });
+    };
+    home_.post(
+        [this, done = std::move(done), without_leader = std::move(without_leader)]() mutable {
+            replayer_.catch_up(std::move(done), std::move(without_leader));
+        });
+}
+
+void Service::run_with_fallback(const RequestPtr& request) {
+    run_when_current(request, [this, request](registry::Snapshot state) {
+        run_without_leader(request, std::move(state));
     });
+}
+
+void Service::run_without_leader(const RequestPtr& request, registry::Snapshot state) {
+    run_off_shard(request, std::move(state), [this, request](base::Result<api::Outcome> outcome) {
+        if (!outcome.ok() || outcome->lag_tolerance == api::LagTolerance::never)
+            return run_when_current(request);
+        {
+            const std::lock_guard lock(mutex_);
+            ++counters_.stale_responses;
+        }
+        respond(*request, std::move(outcome->response));
+    });
+}
+
+void Service::run_off_shard(RequestPtr request, registry::Snapshot state, Writer::Done done) {
+    if (request->operation.slow)
+        return run_on_worker(std::move(request), std::move(state), std::move(done));
+    // Even a quick query copies a schema, which is no work for a shard that serves records.
+    threads_->block([this, request = std::move(request), state = std::move(state),
+                     done = std::move(done)]() mutable { done(run(*request, *state, nullptr)); });
 }
 
 api::Outcome Service::run(const Request& request, const registry::State& state,

@@ -55,9 +55,12 @@ class Service final : public SchemaRegistry {
 
     void on_replayed(const View&, const std::vector<BatchId>&);
     void deny(Request&, const Caller::Denial&);
-    void run_when_current(RequestPtr);
+    void run_when_current(RequestPtr, Replayer::Fallback without_leader = nullptr);
+    void run_with_fallback(const RequestPtr&);
+    void run_without_leader(const RequestPtr&, registry::Snapshot);
     registry::api::Outcome run(const Request&, const registry::State&,
                                registry::SchemaCache*) const;
+    void run_off_shard(RequestPtr, registry::Snapshot, Writer::Done);
     void run_on_worker(RequestPtr, registry::Snapshot, Writer::Done);
     void write(const RequestPtr&);
     void on_written(const RequestPtr&, base::Result<registry::api::Outcome>);

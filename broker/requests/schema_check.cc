@@ -130,7 +130,12 @@ void SchemaCheck::check_framed(Part& part, const registry::Framed& framed) {
         if (!is_registered(part, id, *std::move(name))) return;
     }
     if (!decodes) return;
-    if (const auto status = schema->validate(framed.payload); !status.ok())
+    const base::Status status = schema->validate(framed.payload);
+    if (absl::IsFailedPrecondition(status))
+        add_invalid(part, fmt::format("has schema id {}, which strict validation does not fully "
+                                      "support, so {}, or validate by id only",
+                                      id, base::message(status)));
+    else if (!status.ok())
         add_invalid(part, fmt::format("does not match its schema, id {}: {}; encode it with that "
                                       "schema, or put the right id before it",
                                       id, base::message(status)));

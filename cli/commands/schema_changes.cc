@@ -37,6 +37,20 @@ struct SchemaUpload : SchemaCommand {
             return response;
         return base::precondition(error + "\nTo add a reference: --reference NAME=SUBJECT");
     }
+
+    /// The registry has accepted the schema, so it is no error if it can't be parsed here.
+    static void warn_if_unverifiable(RegistryClient& client, const RegisteredSchema& schema) {
+        constexpr size_t max_warnings = 10;
+        if (schema.type != registry::SchemaType::Json) return;
+        const auto parsed = client.parse(schema);
+        if (!parsed.ok()) return;
+        std::vector<std::string> warnings = (*parsed)->warnings();
+        warnings.resize(std::min(warnings.size(), max_warnings));
+        for (const std::string& warning : warnings)
+            print_warning(warning +
+                          ", so strict validation and `moldau produce` reject each record that it "
+                          "applies to");
+    }
 };
 
 struct SchemaRegister : SchemaUpload {
@@ -57,6 +71,7 @@ struct SchemaRegister : SchemaUpload {
         schema.name.version = remote::number_field(result, "version");
         schema.id = remote::number_field(result, "id");
         print(schema, existing.ok());
+        warn_if_unverifiable(client, schema);
         return base::ok();
     }
 
@@ -99,6 +114,7 @@ struct SchemaCheck : SchemaUpload {
             std::printf("%s is compatible with %s\n", displayable(file.name()).c_str(),
                         name.c_str());
         warn_if_unchecked(client, name);
+        warn_if_unverifiable(client, schema);
         return base::ok();
     }
 

@@ -11,16 +11,22 @@ namespace {
 namespace remote = registry::remote;
 
 struct RegistrySetting {
-    const char* name;      // on the command line, and in the body of a PUT
-    const char* resource;  // in the path
-    const char* field;     // in the response to a GET
+    const char* name;          // on the command line
+    const char* key;           // in the body of a PUT
+    const char* resource;      // in the path
+    const char* field;         // in the response to a GET
+    const char* implied = "";  // if the response has no such field
 };
-constexpr RegistrySetting kCompatibilitySetting{"compatibility", "config", "compatibilityLevel"};
-constexpr RegistrySetting kModeSetting{"mode", "mode", "mode"};
+constexpr RegistrySetting kCompatibilitySetting{"compatibility", "compatibility", "config",
+                                                "compatibilityLevel"};
+constexpr RegistrySetting kPolicySetting{"policy", "compatibilityPolicy", "config",
+                                         "compatibilityPolicy", "STRICT"};
+constexpr RegistrySetting kModeSetting{"mode", "mode", "mode", "mode"};
 
 struct SchemaConfig : SchemaCommand {
     std::optional<std::string> subject;
     std::string compatibility;
+    std::string policy;
     std::string mode;
     bool force = false;
 
@@ -31,6 +37,7 @@ struct SchemaConfig : SchemaCommand {
         // A read-only scope rejects a change of its level.
         if (mode != "readonly") RETURN_IF_ERROR(change(client, scope, kModeSetting, mode));
         RETURN_IF_ERROR(change(client, scope, kCompatibilitySetting, compatibility));
+        RETURN_IF_ERROR(change(client, scope, kPolicySetting, policy));
         if (mode == "readonly") RETURN_IF_ERROR(change(client, scope, kModeSetting, mode));
         RETURN_IF_ERROR(print(client, scope));
         if (registry::name_in_context(scope).empty()) return base::ok();
@@ -48,19 +55,21 @@ struct SchemaConfig : SchemaCommand {
             const base::Status status = client.call({"DELETE", path}).status();
             return absl::IsNotFound(status) ? base::ok() : status;
         }
-        const Json body{{setting.name, absl::AsciiStrToUpper(value)}};
+        const Json body{{setting.key, absl::AsciiStrToUpper(value)}};
         return client.call({"PUT", force ? path + "?force=true" : path, body.dump()}).status();
     }
 
     base::Status print(RegistryClient& client, const std::string& scope) const {
         Table table({"OPTION", "VALUE", "SOURCE"});
         Json json{{"subject", scope.empty() ? Json() : Json(scope)}};
-        for (const RegistrySetting& setting : {kCompatibilitySetting, kModeSetting}) {
+        for (const RegistrySetting& setting :
+             {kCompatibilitySetting, kModeSetting, kPolicySetting}) {
             const std::string path = remote::scope_path(setting.resource, scope);
-            ASSIGN_OR_RETURN(const Json own, client.get_or_null(path));
+            ASSIGN_OR_RETURN(const Json own, client.get_or_null(path + "?ownOnly=true"));
             const bool inherited = remote::text_field(own, setting.field).empty();
             ASSIGN_OR_RETURN(const Json effective, client.get(path + "?defaultToGlobal=true"));
-            const std::string value = remote::text_field(effective, setting.field);
+            std::string value = remote::text_field(effective, setting.field);
+            if (value.empty()) value = setting.implied;
             table.add({setting.name, value.empty() ? "unknown" : value,
                        scope.empty() ? "registry"
                        : inherited   ? "inherited"
@@ -77,7 +86,7 @@ struct SchemaConfig : SchemaCommand {
 
 void add_schema_config(CLI::App& schema, Chosen& chosen) {
     auto [command, options] = add_schema_command<SchemaConfig>(
-        schema, chosen, "config", "Show or set the compatibility level and the mode");
+        schema, chosen, "config", "Show or set the compatibility level, its policy and the mode");
     // With an optional as its target, CLI11 would take an empty name for the whole registry.
     command->add_option_function<std::string>(
         "SUBJECT", [to = options.get()](const std::string& name) { to->subject = name; },
@@ -88,6 +97,10 @@ void add_schema_config(CLI::App& schema, Chosen& chosen) {
             CLI::IsMember({"backward", "backward_transitive", "forward", "forward_transitive",
                            "full", "full_transitive", "none", "default"},
                           CLI::ignore_case));
+    command
+        ->add_option("--policy", options->policy,
+                     "Set whether an open JSON Schema may gain optional properties")
+        ->transform(CLI::IsMember({"strict", "lenient"}, CLI::ignore_case));
     auto* mode = command->add_option("--mode", options->mode, "Set which changes are accepted")
                      ->transform(CLI::IsMember({"readwrite", "readonly", "import", "default"},
                                                CLI::ignore_case));

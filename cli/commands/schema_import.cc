@@ -62,6 +62,13 @@ struct SchemaImport : SchemaCommand {
         if (!plan.omissions.empty())
             print_warning("these options are not supported, and are left out: " +
                           abridged(plan.omissions, 10));
+        if (!source.without_level.empty())
+            print_warning(
+                "Apicurio reports the level NONE also for a subject that has no level, so these "
+                "will inherit the registry's: " +
+                abridged(source.without_level, 10) +
+                "; to exempt one after the last import: moldau schema config SUBJECT "
+                "--compatibility none");
         if (!dry_run && !plan.steps.empty()) {
             if (!yes) RETURN_IF_ERROR(confirm_import(plan, to.url()));
             RETURN_IF_ERROR(apply(plan, to));

@@ -149,5 +149,35 @@ TEST(ImportPlan, ReservesTheIdsOfAnExcludedSubject) {
     EXPECT_EQ(result.versions.at({"C", 1}).id, 3);
 }
 
+TEST(ImportPlan, CopiesReferencesBetweenContexts) {
+    InMemoryRegistry source, target;
+    const auto with_part = [](const std::string& name, const std::string& part) {
+        return avro_record(name, R"({"name":"p","type":")" + part + R"("})");
+    };
+    source.add("z", avro_record("Z"));
+    source.add(":.eu:y", with_part("Y", "Z"), reference_to("Z", ":.:z"));
+    source.add(":.eu:x", with_part("X", "Y"), reference_to("Y", "y"));
+    source.add("a", with_part("A", "X"), reference_to("X", ":.eu:x"));
+    run_import(snapshot_of(source), target);
+    expect_same(snapshot_of(source), snapshot_of(target));
+}
+
+TEST(ImportPlan, ApicuriosLevelNoneIsNotPinnedOnASubject) {
+    InMemoryRegistry source;
+    for (const std::string name : {"A", "B"}) {
+        source.add(name, avro_record(name));
+        source.send("PUT", "/config/" + name, {{"compatibility", name == "A" ? "NONE" : "FULL"}});
+    }
+    EXPECT_EQ(snapshot_of(source).scopes.at("A").config.size(), 1);
+    source.url += "/apis/ccompat/v7";
+    const RegistrySnapshot snapshot = snapshot_of(source);
+    EXPECT_EQ(snapshot.without_level, std::vector<std::string>{"A"});
+    EXPECT_EQ(snapshot.scopes.at("A").config.size(), 0);
+    EXPECT_EQ(snapshot.scopes.at("B").config.size(), 1);
+    // A release that responds 404 for this subject means its NONE.
+    source.add("C", avro_record("C"));
+    EXPECT_EQ(snapshot_of(source).scopes.at("A").config.size(), 1);
+}
+
 }  // namespace
 }  // namespace cli

@@ -32,7 +32,8 @@ base::Result<std::set<std::string>> list_scopes(RegistryClient& client) {
 
 base::Result<ScopeSettings> read_scope_settings(RegistryClient& client, const std::string& scope) {
     ScopeSettings out;
-    ASSIGN_OR_RETURN(const Json config, client.get_or_null(remote::scope_path("config", scope)));
+    ASSIGN_OR_RETURN(const Json config,
+                     client.get_or_null(remote::scope_path("config", scope) + "?ownOnly=true"));
     if (config.is_object())
         for (const auto& item : config.items())
             if (!item.value().is_null())
@@ -73,6 +74,23 @@ base::Status read_highest_ids(RegistryClient& client, RegistrySnapshot& to) {
     return base::ok();
 }
 
+/// Apicurio reports NONE for a subject without a level of its own, whatever the registry's level
+/// is. Copying that would switch the subject's checks off.
+void drop_implied_levels(RegistrySnapshot& snapshot) {
+    const auto is_subject = [](const std::string& scope) {
+        return !registry::name_in_context(scope).empty();
+    };
+    for (const auto& [scope, settings] : snapshot.scopes)
+        if (is_subject(scope) && settings.config.empty()) return;  // this release can report that
+    for (auto& [scope, settings] : snapshot.scopes) {
+        const auto level = settings.config.find("compatibility");
+        if (!is_subject(scope) || level == settings.config.end() || level->second != R"("NONE")")
+            continue;
+        settings.config.erase(level);
+        snapshot.without_level.push_back(scope);
+    }
+}
+
 }  // namespace
 
 base::Result<RegistrySnapshot> read_snapshot(RegistryClient& client, const SnapshotOptions& options,
@@ -90,6 +108,8 @@ base::Result<RegistrySnapshot> read_snapshot(RegistryClient& client, const Snaps
             RETURN_IF_ERROR(read_subject(client, scope, out));
     }
     RETURN_IF_ERROR(read_highest_ids(client, out));
+    // The path under which Apicurio serves Confluent's API.
+    if (client.url().find("/ccompat") != std::string::npos) drop_implied_levels(out);
     return out;
 }
 

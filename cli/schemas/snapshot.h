@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "cli/schemas/registry_client.h"
 
@@ -25,6 +26,8 @@ struct RegistrySnapshot {
     std::map<std::string, ScopeSettings> scopes;
     /// By context. Permanently deleted schemas count, if the registry reports them.
     std::map<std::string, int32_t> highest_ids;
+    /// The subjects whose level NONE was dropped, because it may mean that they have none.
+    std::vector<std::string> without_level = {};
 };
 
 /// Reports that `done` of `total` items are finished.

@@ -17,7 +17,7 @@ class InMemoryRegistry {
     /// Must not outlive this.
     RegistryClient client() {
         RegistrySettings settings;
-        settings.urls = {"http://registry"};
+        settings.urls = {url};
         const auto transport = [this](const std::string&, const RegistryRequest& request, auto) {
             return base::Result<RegistryResponse>(serve(request));
         };
@@ -34,6 +34,7 @@ class InMemoryRegistry {
         send("POST", registry::remote::subject_path(subject) + "/versions", more);
     }
 
+    std::string url = "http://registry";
     int requests = 0;
     bool is_down = false;
 

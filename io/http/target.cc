@@ -26,24 +26,31 @@ std::optional<std::string> percent_decode(std::string_view text, bool plus_is_bl
     return out;
 }
 
-std::optional<Target> parse_target(std::string_view text) {
-    text = text.substr(0, text.find('#'));
-    if (!text.starts_with('/')) return std::nullopt;
-    const size_t mark = text.find('?');
-    Target out;
-    const auto path = percent_decode(text.substr(0, mark), false);
-    if (!path) return std::nullopt;
-    out.path = *path;
-    auto rest = mark == std::string_view::npos ? std::string_view() : text.substr(mark + 1);
+std::optional<QueryPairs> parse_query(std::string_view target) {
+    target = target.substr(0, target.find('#'));
+    const size_t mark = target.find('?');
+    auto rest = mark == std::string_view::npos ? std::string_view() : target.substr(mark + 1);
+    QueryPairs pairs;
     while (!rest.empty()) {
         const auto pair = rest.substr(0, rest.find('&'));
         rest.remove_prefix(std::min(pair.size() + 1, rest.size()));
         const size_t equals = std::min(pair.find('='), pair.size());
-        const auto name = percent_decode(pair.substr(0, equals), true);
-        const auto value = percent_decode(pair.substr(std::min(equals + 1, pair.size())), true);
+        auto name = percent_decode(pair.substr(0, equals), true);
+        auto value = percent_decode(pair.substr(std::min(equals + 1, pair.size())), true);
         if (!name || !value) return std::nullopt;
-        if (!name->empty()) out.query[*name] = *value;
+        if (!name->empty()) pairs.emplace_back(*std::move(name), *std::move(value));
     }
+    return pairs;
+}
+
+std::optional<Target> parse_target(std::string_view text) {
+    if (!text.starts_with('/')) return std::nullopt;
+    auto path = percent_decode(text.substr(0, text.find_first_of("?#")), false);
+    auto pairs = parse_query(text);
+    if (!path || !pairs) return std::nullopt;
+    Target out;
+    out.path = *std::move(path);
+    for (auto& [name, value] : *pairs) out.query[std::move(name)] = std::move(value);
     return out;
 }
 

@@ -3,6 +3,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace http {
 
@@ -20,6 +22,11 @@ struct Target {
 
 /// Nothing if `text` has an invalid escape. In a query, `+` stands for a blank.
 std::optional<std::string> percent_decode(std::string_view text, bool plus_is_blank = false);
+
+/// Names and values, in order and with repetitions.
+using QueryPairs = std::vector<std::pair<std::string, std::string>>;
+/// The query of a target. Nothing if it has an invalid escape.
+std::optional<QueryPairs> parse_query(std::string_view target);
 
 /// Nothing if it is no path of a server, or has an escape that is none.
 std::optional<Target> parse_target(std::string_view text);

@@ -81,6 +81,7 @@ std::vector<Route> all_routes() {
         {del,  "/subjects/{subject}/versions/{item}",              "delete_version", remove_version,     subject, Op::remove,   writes,  slow},
         {get,  "/subjects/{subject}/versions/{item}/schema",       "get_version",    get_version_text,   subject, Op::read,     current, fast},
         {get,  "/subjects/{subject}/versions/{item}/referencedby", "list_referrers", list_referrers,     subject, Op::read,     current, slow},
+        {get,  "/subjects/{subject}/metadata",                     "get_version",    get_by_metadata,    subject, Op::read,     current, slow},
         {post, "/compatibility/subjects/{subject}/versions",        "check",         post_compatibility, subject, Op::read,     current, slow},
         {post, "/compatibility/subjects/{subject}/versions/{item}", "check",         post_compatibility, subject, Op::read,     current, slow},
 
@@ -199,6 +200,8 @@ base::Expected<Operation, Response> route(http::Method method, std::string_view 
             operation.right.resource = Right::Resource::registry;
         else operation.right.subject = operation.subject;
     }
+    if (found.handler == get_by_metadata)
+        operation.repeated = http::parse_query(target).value_or(http::QueryPairs());
     if (const auto format = operation.query.find("format"); format != operation.query.end())
         operation.slow |= format->second == "resolved" || format->second == "serialized";
     if (const auto max_id = operation.query.find("fetchMaxId");

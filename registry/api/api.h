@@ -8,6 +8,7 @@
 
 #include "base/expected.h"
 #include "io/http/router.h"
+#include "io/http/target.h"
 #include "registry/core/model.h"
 #include "registry/core/schema_cache.h"
 #include "registry/core/state.h"
@@ -42,11 +43,12 @@ struct Right {
     std::string subject = {};  // qualified
 };
 
-/// How recent the state must be.
+/// How recent the state must be. See also LagTolerance.
 enum class Consistency : uint8_t {
     /// The response doesn't depend on the state.
     none,
-    /// A look-up by id or GUID. Run it at once; unless that returns 200, catch up and run it again.
+    /// A look-up by id or GUID. Run it at once; unless the outcome always tolerates lag, catch up
+    /// and run it again.
     cached,
     /// Catch up first.
     current,
@@ -71,6 +73,8 @@ struct Operation {
     std::string subject;  // qualified; empty if the path has none
     std::string item;     // the version, id or GUID in the path
     std::map<std::string, std::string> query;
+    /// Only for a route whose parameters can repeat.
+    http::QueryPairs repeated = {};
     std::string body;
 };
 
@@ -90,11 +94,22 @@ struct Environment {
     std::string_view version = {};  // of the program
 };
 
+/// When a response may be sent although its state has not caught up. Never for an error or a
+/// change.
+enum class LagTolerance : uint8_t {
+    never,
+    /// It pairs an id with its schema, but a version may have been added or deleted since.
+    without_leader,
+    /// No later record gives the id another schema.
+    always,
+};
+
 struct Outcome {
     /// If there are records, send it only once they are committed.
     Response response;
     /// To append as one batch. Empty unless the operation is a write that changes something.
     std::vector<Record> records = {};
+    LagTolerance lag_tolerance = LagTolerance::never;
 };
 
 Outcome run(const Operation&, const Environment&);

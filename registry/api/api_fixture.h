@@ -37,6 +37,9 @@ class ApiTest : public testing::Test {
             log.push_back(record);
         }
         last = outcome.response;
+        tolerance = outcome.lag_tolerance;
+        EXPECT_TRUE(tolerance == LagTolerance::never ||
+                    (last.status == 200 && outcome.records.empty()));
         return last.error_code ? std::to_string(last.error_code) : last.body;
     }
     std::string get(std::string_view target) { return send(http::Method::get, target, ""); }
@@ -91,6 +94,7 @@ class ApiTest : public testing::Test {
     std::vector<Record> log;
     std::set<std::string> hidden;  // subjects on which the user has no right
     Response last;
+    LagTolerance tolerance = LagTolerance::never;  // of `last`
 };
 
 /// Canonical Avro. Those with different `doc` are compatible with each other.

@@ -66,12 +66,16 @@ Checked<std::string> formatted_text(const Call& call, const Version& version) {
 }
 
 void write_schema(const Call& call, ObjectWriter& out, const Version& version,
-                  std::string_view text) {
+                  std::string_view text, std::string_view client_context) {
     out.text("guid", guid_text(version.schema->guid));
-    if (call.parameter("referenceFormat") == "qualified") {
+    if (call.parameter("referenceFormat") == "qualified" ||
+        context_of(version.subject) != client_context) {
         StoredSchema qualified = *version.schema;
-        for (Reference& reference : qualified.references)
-            reference.subject = referenced_subject(version.subject, reference.subject);
+        for (Reference& reference : qualified.references) {
+            // `:.:a` must keep its prefix, or it would be in the referrer's context.
+            if (!reference.subject.starts_with(":."))
+                reference.subject = referenced_subject(version.subject, reference.subject);
+        }
         write_attributes(out, qualified);
     } else {
         write_attributes(out, *version.schema);
@@ -82,7 +86,7 @@ void write_schema(const Call& call, ObjectWriter& out, const Version& version,
 std::string version_json(const Call& call, const Version& version, std::string_view text) {
     ObjectWriter out;
     out.text("subject", version.subject).number("version", version.number).number("id", version.id);
-    write_schema(call, out, version, text);
+    write_schema(call, out, version, text, context_of(version.subject));
     if (version.deleted) out.boolean("deleted", true);
     return out.finish();
 }

@@ -55,11 +55,16 @@ using Result = Checked<Outcome>;
 inline Result respond(std::string body, std::vector<Record> records = {}) {
     return Outcome{{.body = std::move(body)}, std::move(records)};
 }
+inline Result respond(std::string body, LagTolerance tolerance) {
+    return Outcome{{.body = std::move(body)}, {}, tolerance};
+}
 
 /// A version's text, in the format that the parameter `format` requests.
 Checked<std::string> formatted_text(const Call&, const Version&);
-/// `guid`, the attributes and `schema`.
-void write_schema(const Call&, ObjectWriter&, const Version&, std::string_view text);
+/// `guid`, the attributes and `schema`. The client resolves references in `client_context`, so
+/// those of a version in another context are qualified.
+void write_schema(const Call&, ObjectWriter&, const Version&, std::string_view text,
+                  std::string_view client_context);
 /// `subject`, `version`, `id`, the schema, and `deleted` if it is.
 std::string version_json(const Call&, const Version&, std::string_view text);
 
@@ -80,6 +85,7 @@ Result list_referrers(const Call&);
 // subjects.cc
 Result get_version(const Call&);
 Result get_version_text(const Call&);
+Result get_by_metadata(const Call&);
 Result post_version(const Call&);
 Result post_look_up(const Call&);
 Result post_compatibility(const Call&);

@@ -34,6 +34,18 @@ const Version* find_by_subject(const State& state, std::string_view subject, int
     return version;
 }
 
+/// An id that the request's subject lacks is found through another subject or context. But the
+/// subject, or its namesake in any context, may have got that id since, for another schema.
+LagTolerance lag_tolerance(const Call& call, int32_t id) {
+    if (call.flag("fetchMaxId")) return LagTolerance::never;
+    const std::string subject = qualify(call.parameter("subject")).value_or("");
+    if (subject.empty() || context_of(subject) != kDefaultContext ||
+        call.state.find_in_subject(subject, id))
+        return LagTolerance::always;
+    // Consumers of a copied topic send such subjects, and must not stop where nobody uses contexts.
+    return call.state.contexts().size() == 1 ? LagTolerance::without_leader : LagTolerance::never;
+}
+
 /// A version that has the id in the path, and that the user may read.
 Checked<const Version*> find_readable(const Call& call) {
     const std::optional<int32_t> id = parse_number(call.operation.item);
@@ -78,10 +90,10 @@ Result get_schema_by_id(const Call& call) {
     ObjectWriter out;
     if (name_in_context(call.parameter("subject")) == name_in_context(version.subject))
         out.text("subject", version.subject).number("version", version.number);
-    write_schema(call, out, version, *text);
+    write_schema(call, out, version, *text, context_of(call.parameter("subject")));
     if (call.flag("fetchMaxId"))
         out.number("maxId", call.state.highest_id(context_of(version.subject)));
-    return respond(out.finish());
+    return respond(out.finish(), lag_tolerance(call, version.id));
 }
 
 Result get_text_by_id(const Call& call) {
@@ -89,7 +101,7 @@ Result get_text_by_id(const Call& call) {
     if (!found) return found.error();
     auto text = formatted_text(call, **found);
     if (!text) return text.error();
-    return respond(*std::move(text));
+    return respond(*std::move(text), lag_tolerance(call, (*found)->id));
 }
 
 Result get_subjects_by_id(const Call& call) {
@@ -128,8 +140,8 @@ Result get_schema_by_guid(const Call& call) {
     const auto text = formatted_text(call, *version);
     if (!text) return text.error();
     ObjectWriter out;
-    write_schema(call, out, *version, *text);
-    return respond(out.finish());
+    write_schema(call, out, *version, *text, context_of(call.parameter("subject")));
+    return respond(out.finish(), LagTolerance::always);
 }
 
 }  // namespace registry::api

@@ -63,5 +63,36 @@ TEST_F(ApiTest, ResolvesAndQualifiesReferencesOnRequest) {
     EXPECT_EQ(get("/schemas/ids/2/schema?subject=:.eu:&format=serialized"), kCart);
 }
 
+TEST_F(ApiTest, QualifiesReferencesForAClientOfAnotherContext) {
+    add(":.eu:item", kItem);
+    const std::string guid =
+        text_in(post("/subjects/:.eu:cart/versions", kCart, kItemReference), "guid");
+    for (const std::string& target : {std::string("ids/2?subject=cart"), "guids/" + guid})
+        EXPECT_THAT(get("/schemas/" + target), HasSubstr(R"("subject":":.eu:item")")) << target;
+    EXPECT_THAT(get("/contexts/.eu/schemas/guids/" + guid), HasSubstr(kItemReference));
+
+    add("item", kItem);
+    const std::string outward = R"("references":[{"name":"Item","subject":":.:item","version":1}])";
+    add(":.us:cart", kCart, outward);
+    EXPECT_THAT(get("/schemas/ids/1?subject=:.us:&referenceFormat=qualified"), HasSubstr(outward));
+}
+
+TEST_F(ApiTest, AnIdThatTheSubjectLacksNeedsACurrentState) {
+    const auto tolerance_of = [this](const std::string& query) {
+        EXPECT_THAT(get("/schemas/ids/1/schema?" + query), HasSubstr("Order")) << query;
+        const LagTolerance of_text = tolerance;
+        get("/schemas/ids/1?" + query);
+        EXPECT_EQ(tolerance, of_text) << query;
+        return tolerance;
+    };
+    add("a", order(1));
+    EXPECT_EQ(tolerance_of("subject=b"), LagTolerance::without_leader);
+    add(":.eu:b", order(2));
+    for (const char* query : {"", "subject=a", "subject=:.eu:", "subject=:.eu:other"})
+        EXPECT_EQ(tolerance_of(query), LagTolerance::always) << query;
+    for (const char* query : {"subject=b", "subject=other", "subject=a&fetchMaxId=true"})
+        EXPECT_EQ(tolerance_of(query), LagTolerance::never) << query;
+}
+
 }  // namespace
 }  // namespace registry::api

@@ -74,9 +74,10 @@ Result get_config(const Call& call) {
     const Settings* own = call.state.settings(scope);
     if (!may_inherit(call) && !(own && own->config))
         return not_set(ErrorCode::no_subject_config, "config", scope);
-    return respond_with_config(
-        Decision<Config>{effective_config(call.state, call.environment.options, scope)},
-        "compatibilityLevel");
+    Config config = effective_config(call.state, call.environment.options, scope);
+    // Our own parameter. Other clients need a level in every response.
+    if (call.flag("ownOnly") && !may_inherit(call) && own) config = own->config.value_or(Config());
+    return respond_with_config(Decision<Config>{config}, "compatibilityLevel");
 }
 
 Result put_config(const Call& call) {

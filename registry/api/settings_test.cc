@@ -27,6 +27,13 @@ TEST_F(ApiTest, MergesAndDeletesConfigs) {
     EXPECT_EQ(del("/config"), R"({"compatibilityLevel":"BACKWARD"})");
 }
 
+TEST_F(ApiTest, LeavesOutInheritedFieldsOnRequest) {
+    put("/config/a", R"({"normalize":true})");
+    EXPECT_EQ(get("/config/a"), R"({"normalize":true,"compatibilityLevel":"BACKWARD"})");
+    EXPECT_EQ(get("/config/a?ownOnly=true"), R"({"normalize":true})");
+    EXPECT_EQ(get("/config?ownOnly=true"), R"({"compatibilityLevel":"BACKWARD"})");
+}
+
 TEST_F(ApiTest, RejectsInvalidConfigsAndModes) {
     for (const char* body :
          {R"({"compatibility":"SOME"})", R"({"compatibilityLevel":"FULL"})",

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "registry/api/handlers.h"
 #include "registry/core/compatibility.h"
 #include "registry/core/deletion.h"
@@ -71,7 +73,58 @@ Result respond_with_version(const Call& call, const Version& version,
                             std::vector<Record> records = {}) {
     const auto text = formatted_text(call, version);
     if (!text) return text.error();
-    return respond(version_json(call, version, *text), std::move(records));
+    std::string body = version_json(call, version, *text);
+    if (records.empty()) return respond(std::move(body), LagTolerance::without_leader);
+    return respond(std::move(body), std::move(records));
+}
+
+/// The parameters `key` and `value`, paired in order.
+Checked<http::QueryPairs> requested_properties(const Call& call) {
+    std::vector<std::string_view> keys;
+    std::vector<std::string_view> values;
+    for (const auto& [name, text] : call.operation.repeated) {
+        if (name == "key") keys.emplace_back(text);
+        if (name == "value") values.emplace_back(text);
+    }
+    if (keys.size() != values.size())
+        return Error{ErrorCode::bad_request,
+                     "Invalid query. Send key=NAME&value=TEXT for each metadata property."};
+    http::QueryPairs properties;
+    for (size_t i = 0; i < keys.size(); ++i) properties.emplace_back(keys[i], values[i]);
+    // Without repetitions, a comparison takes no more steps than the version has properties.
+    std::ranges::sort(properties);
+    properties.erase(std::unique(properties.begin(), properties.end()), properties.end());
+    return properties;
+}
+
+bool has_properties(const StoredSchema& schema, const http::QueryPairs& wanted) {
+    if (schema.metadata.empty()) return false;
+    ObjectReader properties(ObjectReader(schema.metadata).object_text("properties"));
+    return std::ranges::all_of(
+        wanted, [&](const auto& pair) { return properties.text(pair.first) == pair.second; });
+}
+
+/// The latest such version. Java's client always sends deleted=true, so one that is not deleted is
+/// preferred.
+Checked<const Version*> version_with_properties(const Call& call, const http::QueryPairs& wanted) {
+    const std::string& subject = call.operation.subject;
+    std::vector<const Version*> versions = select_versions(call.state, subject, call.deleted());
+    if (versions.empty()) return subject_not_found(subject);
+    std::ranges::sort(versions, {},
+                      [](const Version* v) { return std::pair(v->deleted, -v->number); });
+    const size_t max_bytes = call.environment.options.max_compared_bytes;
+    size_t bytes = 0;
+    for (const Version* version : versions) {
+        bytes += version->schema->metadata.size();
+        if (bytes > max_bytes)
+            return Error{ErrorCode::too_large,
+                         fmt::format("The metadata of subject '{}' exceeds {} bytes. Request a "
+                                     "version by its number.",
+                                     subject, max_bytes)};
+        if (has_properties(*version->schema, wanted)) return version;
+    }
+    return Error{ErrorCode::schema_not_found,
+                 fmt::format("No version of subject '{}' has these metadata properties.", subject)};
 }
 
 }  // namespace
@@ -87,7 +140,15 @@ Result get_version_text(const Call& call) {
     if (!version) return version.error();
     auto text = formatted_text(call, **version);
     if (!text) return text.error();
-    return respond(*std::move(text));
+    return respond(*std::move(text), LagTolerance::without_leader);
+}
+
+Result get_by_metadata(const Call& call) {
+    const auto wanted = requested_properties(call);
+    if (!wanted) return wanted.error();
+    const auto version = version_with_properties(call, *wanted);
+    if (!version) return version.error();
+    return respond_with_version(call, **version);
 }
 
 Result post_version(const Call& call) {

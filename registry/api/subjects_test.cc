@@ -295,5 +295,76 @@ TEST_F(ApiTest, RefusesARegistrationBeyondEachLimit) {
     expect({}, "a", "id 3 version 3");
 }
 
+TEST_F(ApiTest, OnlyAnExistingVersionIsServedWithoutALeader) {
+    const auto tolerates = [this](const std::string&) {
+        return tolerance == LagTolerance::without_leader;
+    };
+    EXPECT_FALSE(tolerates(add("a", order(1))));
+    EXPECT_TRUE(tolerates(add("a", order(1))));
+    EXPECT_TRUE(tolerates(find("a", order(1))));
+    for (const std::string version : {"1", "1/schema", "latest"})
+        EXPECT_TRUE(tolerates(get("/subjects/a/versions/" + version))) << version;
+    EXPECT_FALSE(tolerates(find("a", order(2))));
+    EXPECT_FALSE(tolerates(post("/compatibility/subjects/a/versions", order(2))));
+    for (const char* target :
+         {"/subjects/a/versions/2", "/subjects/a/versions", "/subjects", "/config"})
+        EXPECT_FALSE(tolerates(get(target))) << target;
+}
+
+TEST_F(ApiTest, AnImportedSubjectKeepsItsInvalidNames) {
+    const auto with_fields = [](const std::vector<std::string>& names) {
+        ArrayWriter fields;
+        for (const std::string& name : names)
+            fields.json(ObjectWriter()
+                            .text("name", name)
+                            .text("type", "int")
+                            .number("default", 0)
+                            .finish());
+        return R"({"type":"record","name":"my-server.t.E","fields":)" + fields.finish() + '}';
+    };
+    put("/mode", R"({"mode":"IMPORT"})");
+    add("a", with_fields({"größe"}), R"("id":1)");
+    put("/mode", R"({"mode":"READWRITE"})");
+    EXPECT_EQ(post("/compatibility/subjects/a/versions", with_fields({"größe", "b"})),
+              R"({"is_compatible":true})");
+    EXPECT_EQ(add("a", with_fields({"b"})), "id 2 version 2");
+    EXPECT_EQ(add("a", with_fields({"größe", "b"})), "id 3 version 3");
+    EXPECT_EQ(add("a", with_fields({"größe", "b", "new-name"})), "42201");
+    EXPECT_THAT(last.body, HasSubstr("new-name"));
+    EXPECT_EQ(add("other", with_fields({"b"})), "42201");
+}
+
+TEST_F(ApiTest, FindsTheLatestVersionWithMetadataProperties) {
+    const auto latest_with = [this](const std::string& query) {
+        return id_and_version(get("/subjects/a/metadata?" + query));
+    };
+    EXPECT_EQ(latest_with("key=major&value=1"), "40401");
+    add("a", order(1), R"("metadata":{"properties":{"major":"1","app":"a b"}})");
+    add("a", order(2), R"("metadata":{"properties":{"major":1}})");
+    add("a", order(3), R"("metadata":{"tags":{}})");
+    add("a", order(4));
+    EXPECT_EQ(latest_with("key=major&value=1"), "id 2 version 2");
+    EXPECT_EQ(latest_with("key=app&value=a+b&key=major&value=1"), "id 1 version 1");
+    EXPECT_EQ(latest_with("key=app&key=major&value=a%20b&value=1"), "id 1 version 1");
+    EXPECT_EQ(latest_with("key=major&value=2"), "40403");
+    EXPECT_EQ(latest_with("key=major"), "400");
+    del("/subjects/a/versions/2");
+    EXPECT_EQ(latest_with("key=major&value=1&deleted=true"), "id 1 version 1");
+    del("/subjects/a/versions/1");
+    EXPECT_EQ(latest_with("key=major&value=1"), "40403");
+    EXPECT_EQ(latest_with("key=major&value=1&deleted=true"), "id 2 version 2");
+    options.max_compared_bytes = 1;
+    EXPECT_EQ(latest_with("key=major&value=1"), "42209");
+}
+
+TEST_F(ApiTest, ALookUpNamesTheVersionThatDiffersOnlyInMetadata) {
+    add("a", order(1), R"("metadata":{"properties":{"major":"1"}})");
+    add("a", order(2));
+    EXPECT_EQ(find("a", order(1)), "40403");
+    EXPECT_THAT(last.body, HasSubstr("Version 1 differs only in its metadata"));
+    EXPECT_EQ(find("a", order(3)), "40403");
+    EXPECT_THAT(last.body, HasSubstr("Register it, or add normalize=true"));
+}
+
 }  // namespace
 }  // namespace registry::api

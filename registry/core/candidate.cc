@@ -70,7 +70,8 @@ class Equivalence {
           references_(ordered(candidate.canonical.references)) {}
 
     bool matches(const StoredSchema& stored, const Schema& parsed) const {
-        if (!same_annotations(stored, candidate_.canonical)) return false;
+        if (!candidate_.any_annotations && !same_annotations(stored, candidate_.canonical))
+            return false;
         // Without references, the candidate has them inline (Avro) or built in (Protobuf).
         if (!references_.empty() && ordered(stored.references) != references_) return false;
         if (references_.empty() && !stored.references.empty() && stored.type == SchemaType::Avro)
@@ -150,6 +151,48 @@ Error conflicting_indexes(const Version& version) {
                 version.subject, version.number)};
 }
 
+/// The invalid names of the candidate's subject. An import can bring them in, and renaming them in
+/// the next version would be incompatible.
+Names inherited_names(const Workspace& work, const Candidate& candidate) {
+    Names names;
+    if (candidate.parsed->invalid_names().empty()) return names;
+    std::vector<const Version*> versions = work.state.versions(candidate.subject);
+    std::reverse(versions.begin(), versions.end());
+    versions.resize(std::min(versions.size(), kMaxEquivalenceVersions));
+    size_t bytes = 0;
+    for (const Version* version : versions) {
+        if (bytes > kMaxEquivalenceBytes) break;
+        const auto parsed = work.cache.parse(work.state, *version);
+        bytes += parsed.ok() ? parsed->bytes : version->schema->text.size();
+        if (parsed.ok()) names.merge(parsed->schema->invalid_names());
+    }
+    return names;
+}
+
+bool has_annotations(const StoredSchema& schema) {
+    return !schema.metadata.empty() || !schema.rule_set.empty();
+}
+
+/// Why a look-up has found nothing.
+Error missing_schema(const Workspace& work, Candidate candidate, Deleted deleted) {
+    const auto is_annotated = [](const Version* v) { return has_annotations(*v->schema); };
+    candidate.any_annotations =
+        has_annotations(candidate.canonical) ||
+        std::ranges::any_of(work.state.versions(candidate.subject), is_annotated);
+    const Version* similar =
+        candidate.any_annotations ? find_registered(work, candidate, deleted) : nullptr;
+    std::string hint = "Register it";
+    if (similar)
+        hint = fmt::format(
+            "Version {} differs only in its metadata or ruleSet. Send those too, or give the "
+            "serializer use.latest.version or use.latest.with.metadata",
+            similar->number);
+    else if (!ignores_order(candidate))
+        hint += ", or add normalize=true if it differs only in its order";
+    return {ErrorCode::schema_not_found,
+            fmt::format("Schema not found in subject '{}'. {}.", candidate.subject, hint)};
+}
+
 }  // namespace
 
 Error schema_error(std::string_view summary, const base::Status& status) {
@@ -203,8 +246,9 @@ std::optional<Error> check_new_schema(const Workspace& work, const Candidate& ca
         if (work.state.find(subject, reference.version)->deleted)
             return missing_reference(reference);
     }
-    const auto parsed = parse_schema(sent.type, {sent.text, candidate.references, Strictness::New},
-                                     work.options.limits);
+    const SchemaSource source{sent.text, candidate.references, Strictness::New,
+                              inherited_names(work, candidate)};
+    const auto parsed = parse_schema(sent.type, source, work.options.limits);
     if (!parsed.ok()) return schema_error("Invalid schema", parsed.status());
     return std::nullopt;
 }
@@ -227,11 +271,7 @@ Checked<const Version*> look_up(const Workspace& work, const Submission& submiss
     }
     if (is_usable(match)) return match.version;
     if (match.version) return conflicting_indexes(*match.version);
-    const char* hint =
-        ignores_order(*candidate) ? "" : ", or add normalize=true if it differs only in its order";
-    return Error{
-        ErrorCode::schema_not_found,
-        fmt::format("Schema not found in subject '{}'. Register it{}.", submission.subject, hint)};
+    return missing_schema(work, *candidate, deleted);
 }
 
 }  // namespace registry

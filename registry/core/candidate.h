@@ -37,6 +37,8 @@ struct Candidate {
     /// Whether the sender numbers nested Protobuf messages as `canonical` does, and `as_sent` does
     /// not.
     bool renumbered = false;
+    /// Whether it equals a schema with other metadata or rules. Only to explain a miss.
+    bool any_annotations = false;
     std::vector<ResolvedReference> references;
     SchemaPtr parsed;  // as Strictness::Stored, with the sender's message indexes
 };
@@ -45,7 +47,7 @@ struct Candidate {
 Checked<Candidate> parse_candidate(const Workspace&, const Submission&);
 
 /// The further checks for a schema that is not stored yet: its references are not soft-deleted, and
-/// it parses as Strictness::New.
+/// it parses as Strictness::New, apart from names that earlier versions of its subject have.
 std::optional<Error> check_new_schema(const Workspace&, const Candidate&);
 
 /// The latest version of the subject that is the same schema with the same message indexes, or

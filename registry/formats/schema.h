@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,8 +12,9 @@
 #include "base/bytes.h"
 #include "base/status.h"
 
-/// Schemas in the formats that a registry stores. Every error is kInvalidArgument (the input is
-/// wrong) or kResourceExhausted (it exceeds a limit), with a message for the user.
+/// Schemas in the formats that a registry stores. Unless stated otherwise, an error is
+/// kInvalidArgument (the input is wrong) or kResourceExhausted (it exceeds a limit). All have a
+/// message for the user.
 namespace registry {
 
 enum class SchemaType : uint8_t { Avro, Protobuf, Json };
@@ -101,6 +103,8 @@ enum class IndexMatch : uint8_t {
     OtherMessage,
 };
 
+using Names = std::set<std::string, std::less<>>;
+
 /// Immutable, and safe to use from several threads at once. A payload is what follows a record's
 /// frame (frame.h), so for Protobuf it starts with the message indexes.
 class Schema {
@@ -123,6 +127,11 @@ class Schema {
     /// For a writer with the same normalized text.
     virtual IndexMatch match_indexes(const Schema&) const { return IndexMatch::Same; }
 
+    /// The names in it and its references that Strictness::New rejects.
+    virtual Names invalid_names() const { return {}; }
+    /// The parts of it that no record can be checked against, each as a message for the user.
+    virtual std::vector<std::string> warnings() const { return {}; }
+
     /// Empty if this schema can read everything that `writer` can write. Schemas of different
     /// types are incompatible.
     base::Result<Incompatibilities> incompatibilities(const Schema& writer,
@@ -130,6 +139,7 @@ class Schema {
                                                       Budget& budget) const;
 
     /// Whether `payload` is exactly one record of this schema, in time linear in its size.
+    /// kFailedPrecondition if it needs a part of the schema that can't be checked.
     virtual base::Status validate(base::View payload) const = 0;
     /// The name by which RecordNameStrategy finds the subject: Avro's or Protobuf's full name of
     /// the payload's type, or JSON Schema's `title`.
@@ -168,6 +178,8 @@ struct SchemaSource {
     /// Direct and indirect ones, each name once, each after those that it refers to.
     std::span<const ResolvedReference> references;
     Strictness strictness = Strictness::New;
+    /// Invalid names that a New schema may have nevertheless.
+    Names accepted_names = {};
 };
 
 /// Never reads from the network or the disk. If a New schema is accepted, its canonical and

@@ -99,6 +99,7 @@ Prediction Model::register_schema(const Request& request, Subject& subject) {
     if (!is_compatible(subject, content)) return {40901};
     const int32_t id = assign_id(request);
     subject.versions[++subject.highest_version] = {id, content};
+    subject.history.push_back({id, content});
     return registered(request.subject, subject.highest_version, id);
 }
 
@@ -155,6 +156,29 @@ Prediction Model::delete_versions(const Request& request, Subject& subject) {
     if (subject.versions.empty()) subject.level.reset();
     const std::string list = fmt::format("{}", fmt::join(numbers, ","));
     return {0, whole ? '[' + list + ']' : list};
+}
+
+bool Model::was_registered(const Request& request, std::string_view body) const {
+    const auto subject = subjects_.find(request.subject);
+    if (request.kind != Kind::register_schema || subject == subjects_.end()) return false;
+    int32_t number = 0;
+    for (const Entry& entry : subject->second.history) {
+        const Prediction response = registered(request.subject, ++number, entry.id);
+        if (entry.content == request.content && body.starts_with(response.body_start)) return true;
+    }
+    return false;
+}
+
+std::map<int32_t, std::string> Model::texts_by_id(const std::string& subject) const {
+    std::map<int32_t, std::string> texts;
+    const auto own = subjects_.find(subject);
+    if (own == subjects_.end()) return texts;
+    for (const auto& [number, entry] : own->second.versions)
+        texts[entry.id] = text_of(entry.content);
+    const auto namesake = subjects_.find(std::string(name_in_context(subject)));
+    if (namesake == own || namesake == subjects_.end()) return texts;
+    for (const Entry& entry : namesake->second.history) texts.erase(entry.id);
+    return texts;
 }
 
 std::string Model::difference(const State& state) const {

@@ -3,6 +3,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "io/http/router.h"
 #include "registry/core/state.h"
@@ -54,6 +55,11 @@ class Model {
     Prediction apply(const Request&);
     /// How `state` differs from this; empty if it doesn't.
     std::string difference(const State& state) const;
+    /// Whether this was ever the response to such a registration.
+    bool was_registered(const Request&, std::string_view body) const;
+    /// The text by id of the subject's versions, as a client must get them that names the subject
+    /// without its context. That leaves out ids that its namesake in the default context ever had.
+    std::map<int32_t, std::string> texts_by_id(const std::string& subject) const;
 
   private:
     struct Entry {
@@ -63,6 +69,7 @@ class Model {
     };
     struct Subject {
         std::map<int32_t, Entry> versions;
+        std::vector<Entry> history;  // every version that it ever had, from 1
         int32_t highest_version = 0;
         std::optional<Compatibility> level;
         bool read_only = false;

@@ -15,12 +15,16 @@ int main(int argc, char** argv) {
         all.lost_responses += one.lost_responses;
         all.restarts += one.restarts;
         all.missed_tombstones += one.missed_tombstones;
+        all.stale_responses += one.stale_responses;
         return violation;
     };
     return base::sim::run_program("registry_sim", argc, argv, run, [&] {
-        return std::vector<base::sim::Total>{
-            {all.requests, "requests"},   {all.appends, "appends"},
-            {all.conflicts, "conflicts"}, {all.lost_responses, "lost responses"},
-            {all.restarts, "restarts"},   {all.missed_tombstones, "missed tombstones"}};
+        return std::vector<base::sim::Total>{{all.requests, "requests"},
+                                             {all.appends, "appends"},
+                                             {all.conflicts, "conflicts"},
+                                             {all.lost_responses, "lost responses"},
+                                             {all.restarts, "restarts"},
+                                             {all.missed_tombstones, "missed tombstones"},
+                                             {all.stale_responses, "stale responses"}};
     });
 }

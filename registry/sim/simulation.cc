@@ -85,7 +85,9 @@ void Simulation::submit(const Request& request) {
 
 void Simulation::decide(const Attempt& attempt) {
     Broker& broker = brokers_[attempt.broker];
-    if (broker.incarnation != attempt.incarnation || world_.now() < broker.isolated_until)
+    const bool isolated = world_.now() < broker.isolated_until;
+    if (isolated && broker.loaded) check_without_leader(attempt.request, broker);
+    if (broker.incarnation != attempt.incarnation || isolated)
         return submit(attempt.request);  // the client retries, at any broker
     fetch(attempt.broker, kWholeLog);
     const HttpRequest http = to_http(attempt.request);
@@ -107,6 +109,32 @@ void Simulation::decide(const Attempt& attempt) {
     world_.after(delay, [this, attempt, end = end_offset_, outcome = std::move(outcome)] {
         append(attempt, end, outcome);
     });
+}
+
+void Simulation::check_without_leader(const Request& request, Broker& broker) {
+    using enum api::LagTolerance;
+    const auto run = [&](const HttpRequest& http) {
+        const auto operation = api::route(http.method, http.target, http.body);
+        return api::run(*operation, {broker.state, options_, &broker.cache});
+    };
+    if (const api::Outcome outcome = run(to_http(request)); outcome.lag_tolerance != never) {
+        ++totals_.stale_responses;
+        if (!outcome.records.empty() || !model_.was_registered(request, outcome.response.body))
+            fail(fmt::format("without a leader, {} returned {}", to_http(request).target,
+                             outcome.response.body));
+    }
+    // The documented exception: the broker has missed the creation of the first context.
+    const bool misses_context =
+        context_of(request.subject) != kDefaultContext && broker.state.contexts().size() == 1;
+    for (const auto& [id, text] : model_.texts_by_id(request.subject)) {
+        const std::string target =
+            fmt::format("/schemas/ids/{}/schema?subject={}", id, name_in_context(request.subject));
+        const api::Outcome outcome = run({.target = target});
+        const bool is_checked = outcome.lag_tolerance == always ||
+                                (outcome.lag_tolerance == without_leader && !misses_context);
+        if (is_checked && outcome.response.body != text)
+            fail(fmt::format("before catching up, {} returned {}", target, outcome.response.body));
+    }
 }
 
 void Simulation::append(const Attempt& attempt, int64_t expected_end, const api::Outcome& outcome) {
@@ -144,6 +172,7 @@ void Simulation::fetch(size_t index, int64_t max_records) {
     }
     if (at != log_.end()) return;
     broker.next_offset = end_offset_;
+    broker.loaded = true;
     if (const std::string difference = model_.difference(broker.state); !difference.empty())
         fail(fmt::format("broker {} has caught up, but {}", index, difference));
 }

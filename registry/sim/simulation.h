@@ -19,11 +19,13 @@ struct Totals {
     uint64_t lost_responses = 0;
     uint64_t restarts = 0;
     uint64_t missed_tombstones = 0;
+    uint64_t stale_responses = 0;
 };
 
 /// Brokers that follow one compacted log, and race to append their decisions on condition that it
 /// has not grown. They lose appends and responses, restart, and fall behind the cleaner. Every
-/// response, and the state of every broker that has caught up, must be the model's.
+/// response, and the state of every broker that has caught up, must be the model's. A broker that
+/// is cut off may respond as the model once did, but never pair an id with another schema.
 class Simulation {
   public:
     Simulation(uint64_t seed, bool trace) : world_(seed, trace) {}
@@ -38,6 +40,7 @@ class Simulation {
         SchemaCache cache = SchemaCache();
         int64_t next_offset = 0;
         int incarnation = 0;
+        bool loaded = false;  // it has reached the end of the log at least once
         base::InstantMs isolated_until = 0;
     };
     /// A request at one incarnation of a broker.
@@ -51,6 +54,7 @@ class Simulation {
     void step();
     void submit(const Request&);
     void decide(const Attempt&);
+    void check_without_leader(const Request&, Broker&);
     void append(const Attempt&, int64_t expected_end, const api::Outcome&);
     void fetch(size_t broker, int64_t max_records);
     void compact();

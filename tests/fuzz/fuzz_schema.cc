@@ -15,9 +15,9 @@ using namespace registry;
 constexpr Limits kFuzzLimits{.max_bytes = size_t{64} << 10};
 
 bool succeeded(const base::Status& status) {
-    CHECK(status.ok() || ((absl::IsInvalidArgument(status) || absl::IsResourceExhausted(status)) &&
-                          !status.message().empty()))
-        << status;
+    const bool is_expected = absl::IsInvalidArgument(status) || absl::IsResourceExhausted(status) ||
+                             absl::IsFailedPrecondition(status);
+    CHECK(status.ok() || (is_expected && !status.message().empty())) << status;
     return status.ok();
 }
 

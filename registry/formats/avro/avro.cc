@@ -31,6 +31,7 @@ class AvroSchema final : public Schema {
     std::string canonical_text() const override { return text(avro::TextForm::Canonical); }
     std::string normalized_text() const override { return text(avro::TextForm::Normalized); }
     std::string resolved_text() const override { return text(avro::TextForm::Resolved); }
+    Names invalid_names() const override { return graph_.invalid_names; }
 
     base::Status validate(base::View payload) const override {
         return avro::validate_payload(*graph_.root, payload);

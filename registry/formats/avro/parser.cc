@@ -86,7 +86,8 @@ bool same_definition(const Type& a, const Type& b) {
 /// The recursion is bounded by the depth of the JSON text.
 class Parser {
   public:
-    Parser(Graph& graph, const Limits& limits) : graph_(graph), limits_(limits) {
+    Parser(Graph& graph, const Limits& limits, const Names& accepted_names)
+        : graph_(graph), limits_(limits), accepted_names_(accepted_names) {
         for (size_t i = 0; i < primitives_.size(); ++i)
             primitives_[i] = &add_type(static_cast<Kind>(i));
     }
@@ -216,7 +217,9 @@ class Parser {
     base::Status check_name(std::string_view role, std::string_view text,
                             const Scope& scope) const {
         RETURN_IF_ERROR(check_length(role, text, scope));
-        if (!strict_ || is_identifier(text)) return base::ok();
+        if (is_identifier(text)) return base::ok();
+        graph_.invalid_names.emplace(text);
+        if (!strict_ || accepted_names_.contains(text)) return base::ok();
         return scope.error(fmt::format(
             "the {} {} is invalid; use only A-Z, a-z, 0-9 and _, and don't start with a digit",
             role, json_excerpt(text)));
@@ -336,6 +339,7 @@ class Parser {
 
     Graph& graph_;
     const Limits& limits_;
+    const Names& accepted_names_;
     bool strict_ = false;
     std::array<const Type*, static_cast<size_t>(Kind::String) + 1> primitives_{};
     std::map<Name, const Type*> defined_;
@@ -346,7 +350,7 @@ class Parser {
 }  // namespace
 
 base::Status parse(const SchemaSource& source, const Limits& limits, Graph& graph) {
-    Parser parser(graph, limits);
+    Parser parser(graph, limits, source.accepted_names);
     for (const ResolvedReference& reference : source.references) {
         const auto type = parser.parse_text(reference.text, Strictness::Stored);
         if (!type.ok())

@@ -21,6 +21,8 @@ struct Graph {
     size_t first_own_type = 0;
     /// The top-level type of each reference.
     std::set<const Type*> referenced;
+    /// The names, namespace parts, aliases and symbols that the specification forbids.
+    Names invalid_names;
 };
 
 /// Fills an empty `graph`. Follows Apache Avro's Java library where the specification is silent,

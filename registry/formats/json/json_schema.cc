@@ -27,6 +27,7 @@ class JsonSchema final : public Schema {
     SchemaType type() const override { return SchemaType::Json; }
     std::string canonical_text() const override { return print(KeyOrder::AsParsed); }
     std::string normalized_text() const override { return print(KeyOrder::Sorted); }
+    std::vector<std::string> warnings() const override { return graph_->patterns.explanations(); }
 
     base::Status validate(base::View payload) const override {
         ASSIGN_OR_RETURN(const OrderedJson record, parse_json_record(base::as_text(payload)));

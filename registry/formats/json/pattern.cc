@@ -1,5 +1,6 @@
 #include "registry/formats/json/pattern.h"
 
+#include <fmt/core.h>
 #include <re2/re2.h>
 
 #include "base/utf8.h"
@@ -46,6 +47,10 @@ bool is_malformed(re2::RE2::ErrorCode code) {
 
 }  // namespace
 
+std::string Pattern::explanation() const {
+    return fmt::format("RE2 can't run the pattern {} ({})", quoted_name(text), problem);
+}
+
 bool Pattern::matches(std::string_view subject) const {
     return re2::RE2::PartialMatch(re2::StringPiece(subject.data(), subject.size()), *compiled);
 }
@@ -58,6 +63,13 @@ const Pattern& Patterns::add(std::string_view text) {
     const auto [entry, added] = patterns_.try_emplace(text, Pattern{.text = text});
     if (added) compile(entry->second);
     return entry->second;
+}
+
+std::vector<std::string> Patterns::explanations() const {
+    std::vector<std::string> texts;
+    for (const auto& [text, pattern] : patterns_)
+        if (!pattern.usable()) texts.push_back(pattern.explanation());
+    return texts;
 }
 
 void Patterns::compile(Pattern& pattern) {

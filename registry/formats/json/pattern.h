@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace re2 {
 class RE2;
@@ -22,6 +23,8 @@ struct Pattern {
     bool malformed = false;
 
     bool usable() const { return compiled != nullptr; }
+    /// For the user, if it is not usable().
+    std::string explanation() const;
     /// These two need a usable() pattern, which may match anywhere in `subject`.
     bool matches(std::string_view subject) const;
     uint64_t steps_to_match(std::string_view subject) const;
@@ -32,6 +35,8 @@ class Patterns {
   public:
     /// `text` must outlive this.
     const Pattern& add(std::string_view text);
+    /// The explanation() of each that is not usable().
+    std::vector<std::string> explanations() const;
 
   private:
     void compile(Pattern& pattern);

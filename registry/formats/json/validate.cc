@@ -108,13 +108,13 @@ class Validator {
     bool check_value(const Node& node, const OrderedJson& value) {
         if (node.rejects_all) return violate("the schema does not allow it");
         if (node.unresolved_ref)
-            return stop(base::invalid(fmt::format(
+            return stop(base::precondition(fmt::format(
                 "the record can't be checked: the schema refers to {}, which is not registered",
                 quoted_name(text_of(*node.unresolved_ref)))));
         if (node.is_ref_ambiguous)
-            return stop(
-                base::invalid("the record can't be checked: a \"$dynamicRef\" or \"$recursiveRef\" "
-                              "has several possible targets; use \"$ref\" in the schema"));
+            return stop(base::precondition(
+                "the record can't be checked: a \"$dynamicRef\" or \"$recursiveRef\" "
+                "has several possible targets; use \"$ref\" in the schema"));
         const Type type = type_of(value);
         const uint32_t types = bit(type) | (type == Type::Integer ? bit(Type::Number) : 0);
         if (node.types && !(node.types & types))
@@ -158,10 +158,9 @@ class Validator {
 
     bool matches(const Pattern& pattern, std::string_view text) {
         if (pattern.usable()) return spend(pattern.steps_to_match(text)) && pattern.matches(text);
-        return error_.ok() &&
-               stop(base::invalid(fmt::format("the record can't be checked: RE2 can't run the "
-                                              "pattern {} ({}); simplify it in the schema",
-                                              quoted_name(pattern.text), pattern.problem)));
+        return error_.ok() && stop(base::precondition(fmt::format(
+                                  "the record can't be checked: {}; simplify it in the schema",
+                                  pattern.explanation())));
     }
 
     bool check_number(const NumberRules& rules, const OrderedJson& value) {

@@ -101,7 +101,10 @@ TEST(JsonValidation, APatternThatCannotRunGivesNoVerdict) {
         const SchemaPtr schema = parsed("{'not':{'type':'string','pattern':'" + pattern + "'}}");
         EXPECT_EQ(violation(schema, "1"), "");
         EXPECT_THAT(violation(schema, "'b'"), HasSubstr("can't be checked"));
+        EXPECT_TRUE(absl::IsFailedPrecondition(schema->validate(base::as_bytes(R"("b")"))));
+        EXPECT_THAT(schema->warnings(), testing::ElementsAre(HasSubstr("RE2 can't run")));
     }
+    EXPECT_THAT(parsed("{'pattern':'^a'}")->warnings(), testing::IsEmpty());
 }
 
 TEST(JsonValidation, ADynamicReferenceWithSeveralTargetsGivesNoVerdict) {

@@ -78,11 +78,19 @@ def test_levels_and_modes(broker: Cluster) -> None:
         return tuple(broker("schema", "config", "locked", "-o", "json", *options).json.values())[1:]
 
     register(broker, "locked", order_with())
-    assert config() == ("BACKWARD", True, "READWRITE", True)
-    assert config("--compatibility", "NONE", "--mode", "readonly") == ("NONE", False, "READONLY", False)
+    assert config() == ("BACKWARD", True, "READWRITE", True, "STRICT", True)
+    assert config("--compatibility", "NONE", "--mode", "readonly")[:4] == ("NONE", False, "READONLY", False)
     assert "moldau schema config" in broker("schema", "register", "locked", "-", stdin='"int"', code=ERROR).err
-    assert config("--compatibility", "default", "--mode", "default") == ("BACKWARD", True, "READWRITE", True)
+    assert config("--compatibility", "default", "--mode", "default")[:4] == ("BACKWARD", True, "READWRITE", True)
+    assert config("--policy", "lenient") == ("BACKWARD", True, "READWRITE", True, "LENIENT", False)
     broker("schema", "config", "", "--compatibility", "none", code=USAGE)
+
+
+def test_a_pattern_that_cannot_run_gets_a_warning(broker: Cluster) -> None:
+    text = '{"type": "string", "pattern": "^(?=.*[0-9])"}'
+    for verb in ("check", "register"):
+        result = broker("schema", verb, "passwords-value", "-", "--type", "json", "-o", "json", stdin=text)
+        assert "warning: RE2 can't run the pattern" in result.err
 
 
 def test_avro_keys_and_values(broker: Cluster) -> None:

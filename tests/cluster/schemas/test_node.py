@@ -21,6 +21,7 @@ from tests.support.schema_registry import SchemaApi, fixed
 stubs, moldau_pb, connect = test_grpc.stubs, test_grpc.moldau_pb, test_grpc.connect
 TOPIC = "_schemas"
 INVALID_TOPIC = 17
+STALE = "moldau_schema_registry_stale_responses_total"
 
 
 @pytest.fixture(scope="module")
@@ -121,6 +122,13 @@ def test_the_leader_is_killed_and_then_the_majority(trio: Cluster) -> None:
     trio.local("kill", killed)
     trio.local("kill", second)
     assert api("GET", f"/schemas/ids/{before}")[0] == 200
+    requests = [("POST", "/subjects/before/versions", fixed(4000)), ("POST", "/subjects/before", fixed(4000)),
+                ("GET", "/subjects/before/versions/latest", None), ("GET", "/subjects/before/versions/2", None),
+                ("POST", "/subjects/before", fixed(4002)), ("POST", "/subjects/new/versions", fixed(4000))]
+    wait_until(lambda: api(*requests[0])[0] == 200 and web.Metrics(trio, last)(STALE) > 0, "no leader responds")
+    with concurrent.futures.ThreadPoolExecutor(len(requests)) as pool:
+        responses = list(pool.map(lambda request: SchemaApi(trio, last)(*request), requests))
+    assert [(status, body.get("id")) for status, body in responses] == [(200, before)] * 3 + [(500, None)] * 3
 
 
 def test_a_topic_of_another_registry_is_left_alone(cluster: Cluster) -> None:

@@ -142,6 +142,15 @@ def test_an_id_from_another_broker_is_accepted_at_once_and_in_order(brokers: Clu
         assert [outcome[:2] for outcome in outcomes] == [(0, 3 * number + place) for place in range(3)]
 
 
+def test_a_pattern_that_cannot_run_is_not_blamed_on_the_record(brokers: Cluster) -> None:
+    topic = Topic(brokers, "passwords", STRICT)
+    schema_id = registry_of(brokers).register("passwords-value", '{"pattern": "^(?=.*[0-9])"}', "JSON")
+    outcome, = topic.pipeline(batch(framed(schema_id, b'"a1"')))
+    assert outcome.error == INVALID_RECORD
+    assert "RE2 can't run the pattern" in outcome.record_errors[0]
+    assert outcome.record_errors[0].endswith("simplify it in the schema, or validate by id only")
+
+
 @pytest.mark.parametrize("broker", [0, 1], ids=["at the leader", "forwarded"])
 def test_over_grpc(brokers: Cluster, broker: int, connect: Any, moldau_pb: Any) -> None:  # noqa: F811
     topic = Topic(brokers, f"called-{broker}", STRICT, leader=0)
