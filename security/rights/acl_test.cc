@@ -18,11 +18,12 @@ Acl sample() {
 TEST(Acl, CodesHaveKafkasNames) {
     EXPECT_EQ(name(ResourceType::transactional_id), "TRANSACTIONAL_ID");
     EXPECT_EQ(name(ResourceType::user), "USER");
+    EXPECT_EQ(name(ResourceType::subject), "SUBJECT");
     EXPECT_EQ(name(PatternType::prefixed), "PREFIXED");
     EXPECT_EQ(name(Operation::remove), "DELETE");
     EXPECT_EQ(name(Operation::two_phase_commit), "TWO_PHASE_COMMIT");
     EXPECT_EQ(name(Permission::allow), "ALLOW");
-    for (const int code : {0, 8, 100, -1})
+    for (const int code : {0, 8, 99, 101, -1})
         EXPECT_EQ(name(static_cast<ResourceType>(code)), "UNKNOWN") << code;
 }
 
