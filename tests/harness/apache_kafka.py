@@ -1,5 +1,6 @@
 """Apache Kafka in KRaft mode, for comparisons."""
 
+import fcntl
 import pathlib
 import subprocess
 from collections.abc import Sequence
@@ -21,9 +22,12 @@ transaction.state.log.min.isr=1
 
 def install_kafka(libraries: pathlib.Path = KAFKA_JARS) -> pathlib.Path:
     """Downloads the jars of kafka/pom.xml unless the folder has them, and returns the folder."""
-    if not any(libraries.glob("kafka_2.13-*.jar")):
-        subprocess.run(["mvn", "-q", "-B", "-f", FILES / "pom.xml", "dependency:copy-dependencies",
-                        f"-DoutputDirectory={libraries}"], check=True)
+    libraries.parent.mkdir(parents=True, exist_ok=True)
+    with open(libraries.with_suffix(".lock"), "wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # parallel test runs must not see half of the jars
+        if not any(libraries.glob("kafka_2.13-*.jar")):
+            subprocess.run(["mvn", "-q", "-B", "-f", FILES / "pom.xml", "dependency:copy-dependencies",
+                            f"-DoutputDirectory={libraries}"], check=True)
     return libraries
 
 
