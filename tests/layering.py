@@ -15,7 +15,7 @@ LAYERS = [
     ("security",),
     ("config",),
     ("io", "kafka", "metadata"),
-    ("storage",),
+    ("kafka_client", "storage"),
     ("controller", "replication"),
     ("coordination",),
     ("groups", "registry", "share", "transactions"),

@@ -1,0 +1,67 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/ids.h"
+#include "io/shard.h"
+#include "kafka/messages/metadata.h"
+#include "kafka_client/call.h"
+#include "kafka_client/settings.h"
+
+namespace kafka_client {
+
+/// As the target of a call: a connected broker, or else each known and bootstrap broker in turn
+/// until one responds. The request may be sent more than once.
+inline constexpr base::BrokerId any_broker{-1};
+
+/// A client of a Kafka cluster, version 2.1 or later. It is created, used and destroyed on one
+/// shard. It connects on demand, logs in again before a session expires, and delays requests for a
+/// broker's throttle_time_ms.
+///
+/// A callback runs once, on the shard, and never inside the call that set it. Destroying the
+/// Cluster, even from a callback, destroys the remaining callbacks without calling them. So they
+/// may capture the Cluster's owner by reference.
+///
+/// A call to a specific broker is not retried. After a connection has failed, the next call to that
+/// broker first waits for Settings::reconnect_backoff. call.h lists the errors.
+class Cluster {
+  public:
+    Cluster(io::Shard&, Settings);
+    ~Cluster();
+    Cluster(const Cluster&) = delete;
+    Cluster& operator=(const Cluster&) = delete;
+
+    /// `cluster.call<kafka::FetchResponse>(leader, std::move(request), callback, {.lane = 1})`.
+    /// The broker must be in brokers(). Calls to one broker and lane complete in order.
+    template <class Response, class Request>
+    void call(base::BrokerId to, Request request, Callback<Response> done,
+              const CallOptions& options = {}) {
+        send(to, make_call<Response>(std::move(request), std::move(done), options));
+    }
+
+    /// Requests the leaders of these topics, or of all topics for nullopt, and updates brokers().
+    /// Never creates a topic. Topic ids are zero before Kafka 2.8.
+    void metadata(const std::optional<std::vector<std::string>>& topics,
+                  base::Function<void(base::Result<kafka::MetadataResponse>)> done);
+    /// Finds a group's coordinator. Fails with kPermissionDenied without the right to describe the
+    /// group, and with kUnavailable while it has no coordinator.
+    void coordinator(const std::string& group,
+                     base::Function<void(base::Result<base::BrokerId>)> done);
+
+    /// The brokers in the last metadata, and coordinators found since, in order of their ids.
+    std::vector<base::BrokerId> brokers() const;
+    /// Empty until it is known.
+    const std::string& cluster_id() const;
+
+  private:
+    class State;
+
+    void send(base::BrokerId to, Call);
+
+    std::shared_ptr<State> state_;
+};
+
+}  // namespace kafka_client
