@@ -53,6 +53,7 @@ replica::Options Partition::replica_options(const Options& options) {
 
 void Partition::assign(const replica::Assignment& to) {
     CHECK(shard_.here());
+    assign_copy(to.copy);
     carry_out(replica_.assign(to, shard_.now()));
     if (!log_->incomplete() || !replica_.log_is_complete() || !writable()) return;
     log_->mark_complete();

@@ -55,6 +55,7 @@ class Partition {
     };
     using AppendDone = DelayedWrites::Callback;
     using DeleteDone = base::Function<void(kafka::Outcome<base::Offset>)>;
+    using EndCopyDone = base::Function<void(kafka::Outcome<storage::CopyEnd>)>;
 
     struct ReadFrom {
         base::Offset offset = 0;
@@ -114,6 +115,29 @@ class Partition {
     /// DeleteRecords: moves the log start to `offset` (-1: the high watermark). `done` gets the low
     /// watermark once all who may lead next have moved theirs as well, or 7; 1 if outside.
     void delete_records(base::Offset offset, std::chrono::milliseconds timeout, DeleteDone done);
+
+    // ----------------------------------------------------------------- a copy of another cluster
+    // For the leader; see storage::LogCopy. A copy rejects appends and DeleteRecords of clients
+    // with 44, or with 19, which they retry, while it is being promoted.
+
+    storage::CopyPosition copy_position() const { return log_->copy().position(leader_epoch()); }
+    /// A marker would take an offset of the source, and its coordinator retries errors forever.
+    bool ignores_markers() const {
+        return is_copy() && copy_mode_ != replica::Copy::Mode::reversing;
+    }
+    /// For a source whose Fetch has no last_fetched_epoch, when its leader has changed.
+    void recheck_copy() { log_->copy().recheck(); }
+    /// These two wait for no acknowledgement. They fail with `unavailable` unless the topic is
+    /// copying or draining, and where a produce with acks=all would be rejected.
+    storage::CopyResult append_copied(base::MutableView batches,
+                                      storage::Missed = storage::Missed::no);
+    storage::CopyResult extend_copy(base::Offset end, storage::Missed = storage::Missed::no);
+    /// Moves the log start up to the source's, but not past the high watermark. Returns whether it
+    /// has reached `offset`.
+    bool follow_start(base::Offset offset);
+    /// While the topic is stopping: aborts the open transactions. `done` runs once the whole log is
+    /// committed, or with an error as of append(), after which it may be called again.
+    void end_copy(std::chrono::milliseconds timeout, EndCopyDone done);
 
     // --------------------------------------------------------------------------- the metadata
     /// Follows an image. Whoever loses leadership fails what waits (6).
@@ -243,6 +267,11 @@ class Partition {
         base::Offset compacted() const override { return log_.compaction().cleaned(); }
         base::Offset purged() const override { return log_.compaction().purged(); }
         bool incomplete() const override { return log_.incomplete(); }
+        std::optional<replica::Cut> reversal_cut() const override {
+            const auto cut = log_.copy().reversal_cut();
+            if (!cut) return std::nullopt;
+            return replica::Cut{.to = cut->to, .restart = cut->restart, .set_aside = true};
+        }
         base::LeaderEpoch last_epoch() const override { return log_.last_epoch(); }
         replica::EpochEnd end_of_epoch(base::LeaderEpoch epoch) const override {
             const auto end = log_.end_of_epoch(epoch);
@@ -287,6 +316,14 @@ class Partition {
     bool begin_set_aside(const replica::Cut&);
     void finish_set_aside(const replica::Cut&, base::Offset from,
                           const base::Result<set_aside::Copy>&);
+
+    // partition_copy.cc
+    void assign_copy(const replica::Copy&);
+    bool is_copy() const { return copy_mode_ != replica::Copy::Mode::writable; }
+    bool accepts_copies() const;
+    kafka::Error read_only() const;
+    std::optional<storage::CopyError> refuse_copy(uint64_t bytes);
+    storage::CopyResult copied(storage::CopyResult);
 
     // partition_move.cc
     void follow_log_later();
@@ -343,6 +380,7 @@ class Partition {
     uint8_t ticks_at_rest_ = 0;  // so many more have nothing to do, unless something happens
     replica::Replica replica_;
     bool was_served_ = false;
+    replica::Copy::Mode copy_mode_ = replica::Copy::Mode::writable;
     base::InstantMs session_lost_at_ = 0;  // when in_session_ became false
     std::shared_ptr<Partition*> alive_;    // a sync that comes back finds this, or nothing
     base::Status failure_;                 // of the store; the log keeps its own
@@ -369,6 +407,8 @@ class Partition {
     bool append_fails_ = false;  // and the log has told so
     /// A cut could not be begun, for want of a descriptor: the leader is asked again then.
     std::optional<base::InstantMs> cut_again_at_;
+
+    std::string link_;  // its name, while this is a copy
 
     std::shared_ptr<set_aside::Archive> archive_;
     /// Whether the pool is copying the log's tail. Obsolete: the role has changed since it began.

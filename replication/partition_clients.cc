@@ -38,6 +38,7 @@ Error failed(const base::Status& why) {
 void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds timeout,
                        AppendDone done, storage::Sequences sequences, bool guards_order) {
     CHECK(shard_.here());
+    if (is_copy() && serving()) return done(read_only());
     if (const auto refused = refuse(acks, batch.size())) return done(*refused);
     // With acks=1 the earlier ones may have been acknowledged and lost: they would not come again.
     // And where an unknown producer has to begin with 0, the log itself lets nothing overtake that.
@@ -78,6 +79,7 @@ void Partition::append_marker(const kafka::TransactionMarker& marker, int16_t tr
                               milliseconds timeout, AppendDone done) {
     CHECK(shard_.here());
     if (const auto refused = refuse(Acks::all, kafka::marker_batch_size)) return done(*refused);
+    if (ignores_markers()) return done(storage::Appended{.duplicate = true});
     appended(log_->append_marker(marker, transaction_version, leader_epoch(), io::wall_clock()),
              kafka::marker_batch_size, Acks::all, timeout, std::move(done));
 }
@@ -256,6 +258,7 @@ kafka::Outcome<Offset> Partition::move_start(Offset offset) {
     CHECK(shard_.here());
     if (const auto status = health(); !status.ok()) return failed(status);
     if (!serving()) return not_leading();
+    if (is_copy()) return read_only();
     if (offset == -1) offset = high_watermark();
     if (offset < 0 || offset > high_watermark()) {
         return Error{ErrorCode::offset_out_of_range,

@@ -88,7 +88,10 @@ void Partition::log_isr(const std::vector<replica::IsrChange>& changes) const {
 
 void Partition::log_cut(const replica::Cut& cut, base::Offset start, base::Offset end) const {
     const auto leader = replica_.row().leader.value;
-    if (cut.restart && cut.to < end && start < end)
+    if (!replica_.has_role())
+        spdlog::warn("{} truncated log of offsets {} to {} at offset {}: link {} was reversed",
+                     label(), start, end, log_->end(), link_);
+    else if (cut.restart && cut.to < end && start < end)
         spdlog::warn(
             "{} dropped log of offsets {} to {} to copy it again from leader {}: tombstones and "
             "transaction markers were removed while one of the two was not a replica",

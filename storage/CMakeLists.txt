@@ -9,7 +9,7 @@ moldau_library(storage
         journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc log_compaction.cc log_repair.cc
         lost_records.cc partition_log.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
         partition_log_rows.cc producer_states.cc producers.cc recovery.cc recovery_state.cc retention.cc
-        future_log.cc log_move.cc
+        future_log.cc log_copy.cc log_copy_cutover.cc log_move.cc
         scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
     DEPS base io store records absl::flat_hash_map spdlog::spdlog)
 

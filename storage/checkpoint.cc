@@ -180,6 +180,8 @@ std::string settled_key(const base::TopicPartition& id) { return row_prefix(id) 
 
 std::string purged_key(const base::TopicPartition& id) { return row_prefix(id) + "purged"; }
 
+std::string reversed_key(const base::TopicPartition& id) { return row_prefix(id) + "reversed"; }
+
 std::string incomplete_key(const base::TopicPartition& id) { return row_prefix(id) + "incomplete"; }
 
 std::string creating_key(const base::TopicPartition& id) { return row_prefix(id) + "creating"; }

@@ -76,6 +76,8 @@ std::string merged_key(const base::TopicPartition&);
 std::string settled_key(const base::TopicPartition&);  // of a cleaner::Settled
 /// LogCompaction::purged() as other replicas reported it, in the form of serialize_cleaned().
 std::string purged_key(const base::TopicPartition&);
+/// The last CopyEpochs::reversal for which the log was cut, in the form of serialize_cleaned().
+std::string reversed_key(const base::TopicPartition&);
 /// An empty row that exists while Log::incomplete() is true.
 std::string incomplete_key(const base::TopicPartition&);
 /// An empty row that exists until the directory and the first segment of a new log are durable.

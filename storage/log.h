@@ -17,6 +17,7 @@
 #include "storage/aborted.h"
 #include "storage/config.h"
 #include "storage/log_compaction.h"
+#include "storage/log_copy.h"
 #include "storage/log_repair.h"
 #include "storage/producers.h"
 #include "storage/store/store.h"
@@ -215,7 +216,8 @@ class Log {
     virtual base::Status restart_at(base::Offset offset) = 0;
     /// Moves the start (DeleteRecords); whole segments below it are removed by retention.
     virtual base::Status advance_start(base::Offset offset) = 0;
-    /// Notes that this leader begins at end(), even if it never appends.
+    /// Notes that this leader begins at end(), even if it never appends. A promoted copy
+    /// forgets its source's producers, and first aborts any transaction that they have left open.
     virtual base::Status begin_epoch(base::LeaderEpoch) = 0;
     /// KIP-101. Epoch -1: unknown (above all, or no lineage).
     virtual EpochEnd end_of_epoch(base::LeaderEpoch) const = 0;
@@ -269,6 +271,9 @@ class Log {
     virtual const LogCompaction& compaction() const = 0;
     /// Moving to another log directory.
     virtual LogMove& move() = 0;
+    /// Copying a partition of another cluster.
+    virtual LogCopy& copy() = 0;
+    virtual const LogCopy& copy() const = 0;
 
     /// Clean shutdown: syncs all records, stores a producer snapshot and the recovery point. These
     /// rows survive power loss from the next synced write to the store on, whoever makes it:

@@ -298,7 +298,9 @@ bool PartitionLog::must_roll_for(const kafka::BatchView& batch, uint64_t size, u
     const int64_t age = timed ? batch.max_timestamp() - s.first_timestamp() : now - s.created_at();
     if (s.bytes() > 0 && age > segment_ms()) return true;
     if (s.index_bytes() + SparseIndex::entry_bytes > config_.segment_index_bytes) return true;
-    return batch.last_offset() - s.base() > std::numeric_limits<int32_t>::max();
+    // A large gap in a copy takes many empty batches, which need no index entries.
+    return batch.last_offset() - s.base() > std::numeric_limits<int32_t>::max() &&
+           batch.count() != 0;
 }
 
 /// Spread by the segment's place, so that many partitions do not roll at once.
@@ -398,6 +400,7 @@ void PartitionLog::note(const kafka::BatchView& header, size_t size, base::Times
     bytes_since_snapshot_ += size;
     bytes_since_remembered_ += size;
     lineage_.assign(header.leader_epoch(), header.base_offset());
+    copy_.before_batch(producers_, header);
     record_batch(producers_, ended_, header, now);
 }
 
@@ -456,11 +459,13 @@ base::Status PartitionLog::begin_epoch(base::LeaderEpoch epoch) {
                                   std::to_string(last_epoch()));
     }
     lineage_.assign(epoch, end());
-    if (compaction_.reported_purged() <= end()) return base::ok();
-    // Elected before it had caught up: its own records take the place of those that were purged.
-    WriteBatch batch;
-    compaction_.set_purged(end(), batch);
-    return store(std::move(batch), Store::Durability::synced);
+    if (compaction_.reported_purged() > end()) {
+        // Elected before it had caught up: its own records replace those that were purged.
+        WriteBatch batch;
+        compaction_.set_purged(end(), batch);
+        RETURN_IF_ERROR(store(std::move(batch), Store::Durability::synced));
+    }
+    return copy_.begin_epoch(epoch);
 }
 
 base::Offset PartitionLog::last_stable_offset(base::Offset high_watermark) const {

@@ -71,12 +71,15 @@ class PartitionLog final : public Log {
     LogCompaction& compaction() override { return compaction_; }
     const LogCompaction& compaction() const override { return compaction_; }
     LogMove& move() override { return move_; }
+    LogCopy& copy() override { return copy_; }
+    const LogCopy& copy() const override { return copy_; }
 
     base::Status close(base::Offset high_watermark) override;
     const std::string& name() const override { return place_.label(); }
 
   private:
     friend class LogCompaction;
+    friend class LogCopy;
     friend class LogMove;
     friend class LogRepair;
 
@@ -232,6 +235,7 @@ class PartitionLog final : public Log {
     LogCompaction compaction_;
     LogRepair repair_;
     LogMove move_{*this};
+    LogCopy copy_{*this};
 };
 
 }  // namespace storage

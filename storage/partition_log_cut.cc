@@ -105,6 +105,7 @@ base::Status PartitionLog::restore_producers(base::Offset end) {
     }
     RETURN_IF_ERROR(cleaner::end_compacted_transactions(from, segments_, at, compaction_.purged()));
     RETURN_IF_ERROR(walk_batches(segments_, at, end, [&](const kafka::BatchView& batch) {
+        copy_.before_batch(from, batch);
         record_batch(from, ended, batch, at_once);
         return true;
     }));

@@ -27,6 +27,7 @@ Checkpoint PartitionLog::row() const {
 }
 
 base::Status PartitionLog::store(WriteBatch batch, Store::Durability durability) {
+    copy_.add_rows(batch);
     if (auto written = place_.store->write(batch, durability); !written.ok()) return fence(written);
     return base::ok();
 }

@@ -12,6 +12,7 @@ namespace {
 
 constexpr uint8_t plain_format = 1;
 constexpr uint8_t coordinators_format = 2;
+constexpr uint8_t promoted_format = 4;  // in a snapshot row, 3 precedes the name of a file
 constexpr int16_t last_producer_epoch = std::numeric_limits<int16_t>::max();
 
 bool follows(int32_t last, int32_t first) {
@@ -159,6 +160,21 @@ base::Offset Producers::first_open() const {
     return open_.empty() ? std::numeric_limits<base::Offset>::max() : *open_.begin();
 }
 
+Producers Producers::with_open_transactions() const {
+    Producers out;
+    if (open_.empty()) return out;
+    out.open_ = open_;
+    for (const auto& [id, state] : states_)
+        if (state.current_transaction_start >= 0) out.states_[id] = state;
+    return out;
+}
+
+Producers Producers::promoted(base::LeaderEpoch epoch) const {
+    Producers out = with_open_transactions();
+    out.promotion_epoch_ = epoch;
+    return out;
+}
+
 void Producers::expire(base::TimestampMs now, int64_t expiration_ms) {
     states_.erase_some(max_expired_at_once, [&](const ProducerState& state) {
         const auto last = std::max(state.last_timestamp, state.seen);
@@ -181,6 +197,7 @@ void Producers::touch(base::ProducerId id, base::TimestampMs now) {
 }
 
 uint8_t Producers::format() const {
+    if (promotion_epoch_ >= 0) return promoted_format;
     for (const auto& [id, state] : states_)
         if (state.coordinator_epoch >= 0) return coordinators_format;
     return plain_format;
@@ -190,6 +207,7 @@ std::string Producers::serialize() const {
     const uint8_t written = format();
     Encoder out;
     out.put<uint8_t>(written);
+    if (written == promoted_format) out.put<int32_t>(promotion_epoch_);
     out.put<uint32_t>(static_cast<uint32_t>(states_.size()));
     for (const auto& [id, state] : states_) {
         out.put<int64_t>(id.value);
@@ -214,8 +232,10 @@ base::Result<Producers> Producers::parse(std::string_view text) {
     auto in = Decoder::unseal(text);
     if (!in) return damaged();
     const auto written = in->get<uint8_t>();
-    if (written < plain_format || written > coordinators_format) return damaged();
+    if (written != plain_format && written != coordinators_format && written != promoted_format)
+        return damaged();
     Producers out;
+    if (written == promoted_format) out.promotion_epoch_ = in->get<int32_t>();
     const auto count = in->get<uint32_t>();
     for (uint32_t i = 0; i < count && in->ok(); ++i) {
         const base::ProducerId id{in->get<int64_t>()};

@@ -73,6 +73,14 @@ class Producers {
     /// Where the oldest open transaction began; the largest offset if there is none.
     base::Offset first_open() const;
 
+    /// Only the producers that have an open transaction.
+    Producers with_open_transactions() const;
+    /// The state after a copy was promoted in this leader epoch. Its source's producers are
+    /// forgotten, unless that would expose the records of an open transaction.
+    Producers promoted(base::LeaderEpoch) const;
+    /// The argument of the last promoted(); -1: none.
+    base::LeaderEpoch promotion_epoch() const { return promotion_epoch_; }
+
     /// Forgets those that wrote nothing for `expiration_ms`. One call examines about
     /// `max_expired_at_once`, and the next continues from there.
     void expire(base::TimestampMs now, int64_t expiration_ms);
@@ -85,7 +93,7 @@ class Producers {
 
     /// Sorted by id, with a checksum. kDataLoss if it is not what serialize() wrote.
     std::string serialize() const;
-    /// 1, or 2 if it has the epochs of coordinators.
+    /// 1; 2 if it has the epochs of coordinators; 4 if it has a promotion epoch as well.
     uint8_t format() const;
     static base::Result<Producers> parse(std::string_view);
 
@@ -96,6 +104,7 @@ class Producers {
 
     ProducerStates states_;
     std::set<base::Offset> open_;  // where the open transactions began
+    base::LeaderEpoch promotion_epoch_ = -1;
 };
 
 }  // namespace storage

@@ -83,6 +83,10 @@ Effects Replica::cut_done(InstantMs now) {
     high_watermark_ = std::clamp(high_watermark_, log_.start(), log_.end());
     auto* follower = std::get_if<Follower>(&role_);
     if (follower != nullptr && follower->state == Follower::cutting) ask(*follower, e, now);
+    if (role_awaits_cut_ && is_process(self_.id, self_.epoch)) {
+        take_role(e, now);
+        if (auto* leader = std::get_if<Leader>(&role_)) advance(*leader, e, now);
+    }
     report(e);
     return e;
 }

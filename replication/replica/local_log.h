@@ -1,4 +1,6 @@
 #pragma once
+#include <optional>
+
 #include "replication/replica/types.h"
 
 namespace replica {
@@ -9,6 +11,18 @@ struct EpochEnd {
     Offset end = -1;
 
     bool operator==(const EpochEnd&) const = default;
+};
+
+/// A truncation that a replica must do before anything else, and report by cut_done().
+/// With it goes back a high watermark that is stored: after a restart it would show records of
+/// which nobody knows yet whether they are committed.
+struct Cut {
+    Offset to = 0;
+    bool restart = false;  // drop everything and begin at `to`; otherwise truncate to it
+    /// The records that go may have been acknowledged: copy them aside first.
+    bool set_aside = false;
+
+    bool operator==(const Cut&) const = default;
 };
 
 /// What the core asks of the partition's log on this broker. Answered at once, from memory.
@@ -27,6 +41,9 @@ class LocalLog {
     virtual Offset purged() const { return 0; }
     /// Whether it may have lost records that it had synced.
     virtual bool incomplete() const { return false; }
+    /// Set while it has records that the reversal of a link has voided. Until they are truncated,
+    /// the replica neither leads nor follows.
+    virtual std::optional<Cut> reversal_cut() const { return std::nullopt; }
     /// The newest epoch of its lineage; -1: none.
     virtual LeaderEpoch last_epoch() const = 0;
     /// Where `epoch` ends here: for the newest one end(); for one that the log has not, the largest

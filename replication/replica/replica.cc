@@ -77,8 +77,14 @@ Effects Replica::assign(const Assignment& to, InstantMs now) {
 void Replica::take_role(Effects& e, InstantMs now) {
     const bool had_none = std::holds_alternative<Idle>(role_);
     step_aside(e);
+    role_awaits_cut_ = false;
     if (row_.leader == kNobody || !base::contains(row_.replicas, self_.id)) {
         e.role_changed = !had_none;
+        return;
+    }
+    if (const auto cut = failed_ ? std::nullopt : log_.reversal_cut()) {
+        e.cut = cut;
+        role_awaits_cut_ = true;
         return;
     }
     if (row_.leader == self_.id) {

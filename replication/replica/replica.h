@@ -72,18 +72,6 @@ enum class Answer {
     unknown      // 41, 55, or none: it may have been taken, and may still be
 };
 
-/// What a follower has to do with its log before anything else, and report by cut_done().
-/// With it goes back a high watermark that is stored: after a restart it would show records of
-/// which nobody knows yet whether they are committed.
-struct Cut {
-    Offset to = 0;
-    bool restart = false;  // drop everything and begin at `to`; otherwise truncate to it
-    /// The records that go may have been acknowledged: copy them aside first.
-    bool set_aside = false;
-
-    bool operator==(const Cut&) const = default;
-};
-
 struct Outgoing {
     BrokerId to = kNobody;
     Message message;
@@ -371,6 +359,7 @@ class Replica {
     bool unverified_;
     const Offset recovered_end_;  // of the log, when it was opened
     bool log_reports_ = false;
+    bool role_awaits_cut_ = false;  // see LocalLog::reversal_cut
 
     Row row_;
     int min_isr_ = 1;

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <string>
 #include <vector>
 
 #include "base/ids.h"
@@ -41,6 +42,23 @@ struct Broker {
     bool operator==(const Broker&) const = default;
 };
 
+/// A partition's part in a link to another cluster.
+struct Copy {
+    enum class Mode : uint8_t {
+        writable,   // it is no copy, or was promoted
+        reversing,  // read-only, but its open transactions may still end
+        copying,    // also while paused or failed
+        draining,   // still copying, and about to be promoted
+        stopping,   // nothing more is copied
+    };
+    Mode mode = Mode::writable;
+    std::string link = {};  // its name, unless writable
+    /// See storage::CopyEpochs. They outlast the link.
+    LeaderEpoch promotion_epoch = -1;
+    LeaderEpoch reversal_epoch = -1;
+    Offset reversal_offset = 0;
+};
+
 /// What one image of the metadata says of a partition. All of it must be from the same image: a
 /// leader that knows a newer row than min.insync.replicas or than the brokers' epochs may take
 /// records for committed that the next leader need not have.
@@ -49,6 +67,7 @@ struct Assignment {
     int min_isr = 1;                     // as configured; may exceed the number of replicas
     std::map<BrokerId, Broker> brokers;  // those registered, of the replicas and this one
     bool log_reports = false;            // the controller accepts them
+    Copy copy = {};                      // for the shell, which passes it to the log first
 };
 
 /// Why a replica joined or left the ISR, or leads no more.

@@ -7,15 +7,10 @@
 
 namespace storage::cleaner {
 
-namespace {
-
-/// A gap has no records, and unlike other empty batches no producer or control flag.
 bool is_gap(const kafka::BatchView& batch) {
     return batch.size() == kafka::batch_header_size && batch.count() == 0 &&
            !batch.has_producer() && !batch.control();
 }
-
-}  // namespace
 
 bool Gap::can_extend(const kafka::BatchView& batch) const {
     return empty() || (batch.leader_epoch() == epoch_ && batch.base_offset() == next_ &&
@@ -54,10 +49,8 @@ std::optional<Gap::Bytes> part_of_gap(const kafka::BatchView& batch, base::Offse
     const bool within = batch.base_offset() >= from && batch.next_offset() <= to;
     const bool apart = batch.base_offset() >= to || batch.next_offset() <= from;
     if (within || apart || !is_gap(batch) || !batch.crc_ok()) return std::nullopt;
-    Gap part;
-    part.from_ = std::max(from, batch.base_offset());
-    part.next_ = std::min(to, batch.next_offset());
-    part.epoch_ = batch.leader_epoch();
+    const Gap part(std::max(from, batch.base_offset()), std::min(to, batch.next_offset()),
+                   batch.leader_epoch());
     return part.bytes();
 }
 

@@ -15,6 +15,11 @@ class Gap {
   public:
     using Bytes = std::array<std::byte, kafka::batch_header_size>;
 
+    Gap() = default;
+    /// The offsets [from, next), at most 2^31.
+    Gap(base::Offset from, base::Offset next, base::LeaderEpoch epoch)
+        : from_(from), next_(next), epoch_(epoch) {}
+
     bool empty() const { return next_ == from_; }
     /// Whether the batch can be merged into this gap: it is adjacent, and in the same epoch.
     bool can_extend(const kafka::BatchView&) const;
@@ -24,13 +29,14 @@ class Gap {
     Bytes bytes() const;
 
   private:
-    friend std::optional<Bytes> part_of_gap(const kafka::BatchView&, base::Offset, base::Offset);
-
     base::Offset from_ = 0;
     base::Offset next_ = 0;
     base::LeaderEpoch epoch_ = -1;
     bool unchanged_ = false;
 };
+
+/// A gap has no records, and unlike other empty batches no producer or control flag.
+bool is_gap(const kafka::BatchView&);
 
 /// Replicas compact independently, so another replica's gap may extend beyond the range [from, to)
 /// that is needed here. Returns the part within that range. Returns nullopt for any other batch,
