@@ -101,6 +101,11 @@ enum class ApiKey : int16_t {
     // Not Kafka's:
     report_logs = 10'000,
     report_load = 10'001,
+    report_copies = 10'002,
+    sync_link = 10'003,
+    // Advertised to clients, so outside the ranges that Confluent and Redpanda use:
+    alter_link = 20'000,
+    describe_links = 20'001,
 };
 
 /// From its first flexible version on (KIP-482) a message has varint lengths and tagged fields, and
@@ -113,6 +118,8 @@ struct Api {
     Versions versions;      // served in full
     Version flexible;       // the first flexible version
 
+    /// Whether only Moldau has it.
+    constexpr bool is_own() const { return key >= ApiKey::report_logs; }
     /// What ApiVersions tells. librdkafka turns compression off unless Produce begins at 0, though
     /// no client sends a version before 3 any more (KIP-896, KAFKA-18659).
     constexpr Versions advertised() const {
@@ -195,6 +202,8 @@ inline constexpr auto apis = std::to_array<Api>({
     {ApiKey::describe_share_group_offsets, "DescribeShareGroupOffsets", {0, 1}, 0},
     {ApiKey::alter_share_group_offsets, "AlterShareGroupOffsets", {0, 0}, 0},
     {ApiKey::delete_share_group_offsets, "DeleteShareGroupOffsets", {0, 0}, 0},
+    {ApiKey::alter_link, "AlterLink", {0, 0}, 0},
+    {ApiKey::describe_links, "DescribeLinks", {0, 0}, 0},
 });
 
 /// What can be read and written, but is not served: ApiVersions doesn't tell of it, and a request
@@ -206,6 +215,8 @@ inline constexpr auto unserved_apis = std::to_array<Api>({
     {ApiKey::allocate_producer_ids, "AllocateProducerIds", {0, 0}, 0},
     {ApiKey::report_logs, "ReportLogs", {0, 0}, 0},
     {ApiKey::report_load, "ReportLoad", {0, 0}, 0},
+    {ApiKey::report_copies, "ReportCopies", {0, 0}, 0},
+    {ApiKey::sync_link, "SyncLink", {0, 0}, 0},
 });
 
 /// Where a key's row is; the number of rows if there is none. An index, because GCC 12 takes the

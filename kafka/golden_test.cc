@@ -89,7 +89,8 @@ TEST(GoldenCoverage, KnowsTheMessagesOfEveryApi) {
     std::set<ApiKey> keys;
     for (const MessageType& type : message_types()) keys.insert(type.api->key);
     for (const Api& api : apis)
-        EXPECT_TRUE(keys.contains(api.key)) << api.name << " is missing in testing/any_message.cc";
+        EXPECT_TRUE(api.is_own() || keys.contains(api.key))  // other clients don't know ours
+            << api.name << " is missing in testing/any_message.cc";
 }
 
 TEST(GoldenCoverage, HasEveryKnownVersionFromBothClients) {

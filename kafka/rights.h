@@ -192,6 +192,8 @@ inline constexpr auto api_rights = [] {
         {ApiKey::alter_share_group_offsets, on_topic(read)},
         {ApiKey::delete_share_group_offsets, on_group(remove)},
         {ApiKey::delete_share_group_offsets, on_topic(read)},
+        {ApiKey::alter_link, on_cluster(alter)},
+        {ApiKey::describe_links, on_cluster(describe)},
     });
 }();
 

@@ -4,6 +4,7 @@
 
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
+#include "metadata/link.h"
 #include "metadata/records.h"
 #include "proto/metadata.pb.h"
 
@@ -78,9 +79,13 @@ void Delta::note_change(const base::TopicId& id, const Topic* old, const Topic& 
     TopicChange change;
     change.created = old == nullptr;
     change.configs = old ? !same(old->configs, now.configs) : !now.configs->empty();
-    for (size_t i = 0; i < now.partitions.size(); ++i)
-        if (!old || i >= old->partitions.size() || !same(old->partitions[i], now.partitions[i]))
-            change.partitions.insert(static_cast<base::PartitionIndex>(i));
+    const bool all = !old || !same(old->copy, now.copy);
+    for (size_t i = 0; i < now.partitions.size(); ++i) {
+        const auto index = static_cast<base::PartitionIndex>(i);
+        if (all || i >= old->partitions.size() || !same(old->partitions[i], now.partitions[i]) ||
+            (now.copy && copied_partition(*old, index) != copied_partition(now, index)))
+            change.partitions.insert(index);
+    }
     if (change.created || change.configs || !change.partitions.empty())
         topics_.emplace(id, std::move(change));
 }
@@ -118,6 +123,14 @@ base::Status Delta::replay(const v1::Record& r) {
             return set_client_quota(r.client_quota());
         case v1::Record::kDelegationToken:
             return set_delegation_token(r.delegation_token());
+        case v1::Record::kLink:
+            return set_link(r.link());
+        case v1::Record::kLinkRight:
+            return set_link_right(r.link_right());
+        case v1::Record::kCopy:
+            return set_copy(r.copy());
+        case v1::Record::kCopiedPartition:
+            return set_copied_partition(r.copied_partition());
         case v1::Record::KIND_NOT_SET:
             break;  // is not supported, see above
     }
@@ -139,6 +152,7 @@ ImagePtr Delta::apply(const LogPosition& through) {
     edited_.clear();
     new_names_.clear();
     apply_rights();
+    apply_link_rights();
     next_.position_ = through;
     return std::make_shared<const Image>(next_);
 }

@@ -26,11 +26,17 @@ class ScramCredential;
 class Acl;
 class ClientQuota;
 class DelegationToken;
+class Link;
+class LinkRight;
+class Copy;
+class CopiedPartition;
 }  // namespace moldau::metadata::v1
 
 namespace metadata {
 
 namespace v1 = ::moldau::metadata::v1;
+
+struct LinkRights;
 
 /// What a list of records changes of an image: `Delta{base}`, `replay(record)`…, `apply()` gives
 /// the next image. The same base and the same records give the same image on every node.
@@ -58,7 +64,7 @@ class Delta {
     struct TopicChange {
         bool created = false;
         bool configs = false;
-        std::set<base::PartitionIndex> partitions;  // new or changed
+        std::set<base::PartitionIndex> partitions;  // new or changed, also in their link's part
     };
     /// Topics that are new or changed and exist at the end.
     const std::map<base::TopicId, TopicChange>& topics() const { return topics_; }
@@ -90,8 +96,13 @@ class Delta {
     base::Status set_acl(const v1::Acl&);
     base::Status set_client_quota(const v1::ClientQuota&);
     base::Status set_delegation_token(const v1::DelegationToken&);
+    base::Status set_link(const v1::Link&);
+    base::Status set_link_right(const v1::LinkRight&);
+    base::Status set_copy(const v1::Copy&);
+    base::Status set_copied_partition(const v1::CopiedPartition&);
     /// Puts the ACLs and quotas that changed into the next image.
     void apply_rights();
+    void apply_link_rights();
 
     const Topic* current(const base::TopicId&) const;
     std::optional<base::TopicId> named(const std::string&) const;
@@ -109,6 +120,7 @@ class Delta {
     std::set<base::BrokerId> broker_configs_;
     std::map<rights::Acl, bool> acls_;        // to add, or else to remove, with the next apply()
     std::shared_ptr<rights::Quotas> quotas_;  // under edit; null: as they were
+    std::map<std::string, std::shared_ptr<LinkRights>> link_rights_;  // under edit, by link
 };
 
 }  // namespace metadata

@@ -33,10 +33,7 @@ base::Status Delta::set_acl(const v1::Acl& r) {
 }
 
 base::Status Delta::set_client_quota(const v1::ClientQuota& r) {
-    rights::QuotaEntity entity;
-    if (r.has_user()) entity.user = r.user();
-    if (r.has_client_id()) entity.client_id = r.client_id();
-    if (r.has_ip()) entity.ip = r.ip();
+    const rights::QuotaEntity entity = quota_entity_of(r);
     if (entity == rights::QuotaEntity{}) return invalid_record("a quota of nobody");
     std::optional<double> limit;
     if (r.has_limit()) limit = r.limit();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "metadata/link_records.h"
 #include "metadata/records.h"
 
 namespace metadata {
@@ -16,7 +17,7 @@ base::Status needs_newer_version(const std::string& what) {
 }  // namespace
 
 const Features& supported_features() {
-    static const Features features{{kMetadataVersion, {1, kLevelWithSchemaRegistry}},
+    static const Features features{{kMetadataVersion, {1, kLevelWithLinks}},
                                    {kGroupVersion, {0, 1}},
                                    {kShareVersion, {0, 2}},
                                    {kTransactionVersion, {0, 2}}};
@@ -71,6 +72,10 @@ bool schema_registry_served(const Image& image) {
     return level_of(image, kMetadataVersion) >= kLevelWithSchemaRegistry;
 }
 
+bool links_served(const Image& image) {
+    return level_of(image, kMetadataVersion) >= kLevelWithLinks;
+}
+
 bool consumer_groups_served(const Image& image) { return level_of(image, kGroupVersion) >= 1; }
 
 bool share_groups_served(const Image& image) { return level_of(image, kShareVersion) >= 1; }
@@ -117,6 +122,7 @@ base::Status check_supported(const v1::Record& r) {
         return needs_newer_version("a quota of an unknown kind");
     if (std::max(r.partition().move(), r.partition_change().move()) >= move_reason_texts.size())
         return needs_newer_version("a move for an unknown reason");
+    if (has_unknown_link_value(r)) return needs_newer_version("a link with an unknown value");
     if (!r.has_feature_level() || r.feature_level().level() == 0) return base::ok();
     const int32_t level = r.feature_level().level();
     if (level < 0 || level > INT16_MAX) return base::ok();  // replay rejects it as invalid

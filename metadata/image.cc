@@ -63,6 +63,11 @@ std::shared_ptr<const Topic> Image::topic(const base::TopicId& id) const {
     return found ? *found : nullptr;
 }
 
+std::shared_ptr<const Link> Image::link(std::string_view name) const {
+    const auto* found = links_.find(name);
+    return found ? *found : nullptr;
+}
+
 const Partition* Image::partition(const base::TopicPartition& p) const {
     const auto* found = topics_by_id_.find(p.topic);
     return found ? (*found)->partition(p.index) : nullptr;

@@ -21,7 +21,10 @@ class Quotas;
 
 namespace metadata {
 
+struct CopiedPartition;
+struct Copy;
 struct DelegationToken;
+struct Link;
 struct ScramUser;
 
 constexpr base::BrokerId kNoBroker{-1};
@@ -136,6 +139,9 @@ struct Topic {
     std::string name;
     std::vector<std::shared_ptr<const Partition>> partitions;  // by index, without gaps
     std::shared_ptr<const config::Configs> configs;            // never null
+    /// Null unless a link copies the topic, or once did. See metadata/link.h.
+    std::shared_ptr<const Copy> copy = {};
+    std::vector<std::shared_ptr<const CopiedPartition>> copied = {};  // use copied_partition()
 
     const Partition* partition(base::PartitionIndex index) const {
         return index >= 0 && static_cast<size_t>(index) < partitions.size()
@@ -211,6 +217,11 @@ class Image final : public config::DynamicConfigs {
     const std::shared_ptr<const rights::Acls>& acls() const { return acls_; }
     const std::shared_ptr<const rights::Quotas>& quotas() const { return quotas_; }
 
+    /// Links to other clusters, by name.
+    const PersistentMap<std::string, std::shared_ptr<const Link>>& links() const { return links_; }
+    /// Null if there is none.
+    std::shared_ptr<const Link> link(std::string_view name) const;
+
     /// Producer ids below this one were handed out.
     int64_t next_producer_id() const { return next_producer_id_; }
     /// Feature name → finalized level; "metadata.version" is one of them.
@@ -233,6 +244,7 @@ class Image final : public config::DynamicConfigs {
     PersistentMap<std::string, std::shared_ptr<const ScramUser>> scram_users_;
     PersistentMap<std::string, std::shared_ptr<const DelegationToken>> delegation_tokens_;
     PersistentMap<std::string, std::string> token_ids_;
+    PersistentMap<std::string, std::shared_ptr<const Link>> links_;
     std::shared_ptr<const rights::Acls> acls_;
     std::shared_ptr<const rights::Quotas> quotas_;
     base::TopicId registry_topic_id_;

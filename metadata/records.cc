@@ -294,4 +294,12 @@ v1::Record quota_record(rights::Quota quota, const rights::QuotaEntity& entity,
     return r;
 }
 
+rights::QuotaEntity quota_entity_of(const v1::ClientQuota& r) {
+    rights::QuotaEntity entity;
+    if (r.has_user()) entity.user = r.user();
+    if (r.has_client_id()) entity.client_id = r.client_id();
+    if (r.has_ip()) entity.ip = r.ip();
+    return entity;
+}
+
 }  // namespace metadata

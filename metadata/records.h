@@ -72,5 +72,6 @@ std::optional<rights::Acl> acl_of(const v1::Acl&);
 v1::Record token_record(const std::string& id, const std::optional<DelegationToken>&);
 /// Without a limit: there is none any more.
 v1::Record quota_record(rights::Quota, const rights::QuotaEntity&, std::optional<double> limit);
+rights::QuotaEntity quota_entity_of(const v1::ClientQuota&);
 
 }  // namespace metadata

@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "metadata/delta.h"
+#include "metadata/link_records.h"
 #include "metadata/records.h"
 #include "security/rights/acls.h"
 
@@ -26,6 +27,24 @@ class Hash {
 
     uint64_t value_ = 0xcbf29ce484222325;
 };
+
+void for_each_link_record(const Image& image,
+                          const std::function<void(const v1::Record&)>& record) {
+    for (const auto& [name, link] : image.links()) {
+        record(link_record(*link));
+        for (const auto& acl : link->rights->acls) record(link_acl_record(name, acl, true));
+        for (const auto& [quota, entity] : link->rights->quotas)
+            record(link_quota_record(name, quota, entity, true));
+    }
+    for (const auto& [name, topic] : image.topics()) {
+        if (!topic->copy) continue;
+        record(copy_record(topic->id, *topic->copy));
+        for (const auto& p : topic->partitions)
+            if (const auto& copied = copied_partition(*topic, p->index);
+                copied != CopiedPartition{})
+                record(copied_partition_record(topic->id, p->index, copied));
+    }
+}
 
 }  // namespace
 
@@ -57,6 +76,7 @@ void for_each_record(const Image& image, const std::function<void(const v1::Reco
     image.quotas()->each([&](rights::Quota quota, const rights::QuotaEntity& entity, double limit) {
         record(quota_record(quota, entity, limit));
     });
+    for_each_link_record(image, record);
     if (image.next_producer_id() > 0)
         record(producer_ids_record(image.next_producer_id(), kNoBroker, -1));
 }

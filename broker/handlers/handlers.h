@@ -84,4 +84,6 @@ MOLDAU_HANDLER(read_share_group_state_summary, ReadShareGroupStateSummary)
 MOLDAU_HANDLER(describe_share_group_offsets, DescribeShareGroupOffsets)
 MOLDAU_HANDLER(alter_share_group_offsets, AlterShareGroupOffsets)
 MOLDAU_HANDLER(delete_share_group_offsets, DeleteShareGroupOffsets)
+MOLDAU_HANDLER(alter_link, AlterLink)
+MOLDAU_HANDLER(describe_links, DescribeLinks)
 #undef MOLDAU_HANDLER

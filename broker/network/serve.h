@@ -90,7 +90,9 @@
     X(read_share_group_state_summary, reads, ReadShareGroupStateSummary)    \
     X(describe_share_group_offsets, reads, DescribeShareGroupOffsets)       \
     X(alter_share_group_offsets, changes, AlterShareGroupOffsets)           \
-    X(delete_share_group_offsets, changes, DeleteShareGroupOffsets)
+    X(delete_share_group_offsets, changes, DeleteShareGroupOffsets)         \
+    X(alter_link, changes, AlterLink)                                       \
+    X(describe_links, reads, DescribeLinks)
 
 #define MOLDAU_SERVE(key, name) \
     serve_request<kafka::name##Request, kafka::name##Response, &handlers::key>

@@ -3,6 +3,7 @@
 #include "kafka/messages/allocate_producer_ids.h"
 #include "kafka/messages/alter_client_quotas.h"
 #include "kafka/messages/alter_configs.h"
+#include "kafka/messages/alter_link.h"
 #include "kafka/messages/alter_partition.h"
 #include "kafka/messages/alter_partition_reassignments.h"
 #include "kafka/messages/alter_user_scram_credentials.h"
@@ -14,6 +15,7 @@
 #include "kafka/messages/create_topics.h"
 #include "kafka/messages/delete_acls.h"
 #include "kafka/messages/delete_topics.h"
+#include "kafka/messages/describe_links.h"
 #include "kafka/messages/describe_quorum.h"
 #include "kafka/messages/elect_leaders.h"
 #include "kafka/messages/expire_delegation_token.h"
@@ -21,8 +23,10 @@
 #include "kafka/messages/list_partition_reassignments.h"
 #include "kafka/messages/remove_raft_voter.h"
 #include "kafka/messages/renew_delegation_token.h"
+#include "kafka/messages/report_copies.h"
 #include "kafka/messages/report_load.h"
 #include "kafka/messages/report_logs.h"
+#include "kafka/messages/sync_link.h"
 #include "kafka/messages/unregister_broker.h"
 #include "kafka/messages/update_features.h"
 
@@ -32,6 +36,7 @@
     X(AllocateProducerIds)            \
     X(AlterClientQuotas)              \
     X(AlterConfigs)                   \
+    X(AlterLink)                      \
     X(AlterPartition)                 \
     X(AlterPartitionReassignments)    \
     X(AlterUserScramCredentials)      \
@@ -42,13 +47,16 @@
     X(CreateTopics)                   \
     X(DeleteAcls)                     \
     X(DeleteTopics)                   \
+    X(DescribeLinks)                  \
     X(DescribeQuorum)                 \
     X(ElectLeaders)                   \
     X(IncrementalAlterConfigs)        \
     X(ListPartitionReassignments)     \
     X(RemoveRaftVoter)                \
+    X(ReportCopies)                   \
     X(ReportLoad)                     \
     X(ReportLogs)                     \
+    X(SyncLink)                       \
     X(UnregisterBroker)               \
     X(UpdateFeatures)
 

@@ -29,6 +29,9 @@ struct AlterUserScramCredentialsRequest {
         int32_t iterations = 0;
         base::Bytes salt;
         base::Bytes salted_password;
+        /// Specific to Moldau: keys that another cluster has stored, instead of `salted_password`.
+        base::Bytes stored_key = {};
+        base::Bytes server_key = {};
 
         static void fields(auto& m, auto& f) {
             f("name", m.name);
@@ -36,6 +39,8 @@ struct AlterUserScramCredentialsRequest {
             f("iterations", m.iterations);
             f("salt", m.salt);
             f("salted_password", m.salted_password);
+            f.tag(10'000, "stored_key", m.stored_key, always);
+            f.tag(10'001, "server_key", m.server_key, always);
         }
         bool operator==(const ScramCredentialUpsertion&) const = default;
     };
