@@ -56,6 +56,9 @@ moldau_library(cli
         commands/wait.cc
         commands/schema.cc commands/schema_changes.cc commands/schema_config.cc commands/schema_diff.cc
         commands/schema_import.cc
+        commands/link.cc commands/link_checks.cc commands/link_cut_over.cc
+        links/link_check.cc links/link_flags.cc links/link_requests.cc links/link_reversal.cc links/link_verify.cc
+        links/link_view.cc links/link_wait.cc links/log_cursor.cc links/source_survey.cc
         help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
         local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
         node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc
@@ -67,6 +70,7 @@ moldau_library(cli
     APART ${help_texts}
     DEPS
         cli_schemas cli_survey config metadata replication broker controller_rpc absl::strings absl::status absl::time
+        absl::hash
         PkgConfig::rdkafka PkgConfig::pc_re2 spdlog::spdlog CLI11::CLI11)
 
 moldau_test(cli_test
@@ -75,6 +79,7 @@ moldau_test(cli_test
         cluster/balance_test.cc partitions/reassign_test.cc
         cluster/features_test.cc cluster/health_test.cc cluster/lag_test.cc cluster/position_test.cc
         cluster/quorum_test.cc cluster/restart_test.cc cluster/transactions_test.cc
+        links/links_test.cc
         local/cluster_test.cc local/faults_test.cc local/folder_test.cc local/security_test.cc
         node/certificates_test.cc node/configuration_test.cc node/image_sources_test.cc node/own_node_test.cc
         node/service_manager_test.cc

@@ -86,6 +86,7 @@ ROOMS = {
         ("cluster", "node"),
         ("schemas",),
         ("partitions", "local", "records"),
+        ("links",),
         ("commands",),
     ],
     "lab": [

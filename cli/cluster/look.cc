@@ -28,8 +28,9 @@ base::Result<Left> look_once(const Common& common, Deadline by,
 }  // namespace
 
 base::Status look_until_done(const Common& common, std::optional<Deadline> end,
-                             base::Function<base::Result<Left>(KafkaClient&)> ask) {
-    constexpr base::Backoff backoff{.initial_ms = 50, .max_ms = 1000};
+                             base::Function<base::Result<Left>(KafkaClient&)> ask,
+                             milliseconds max_pause) {
+    const base::Backoff backoff{.initial_ms = 50, .max_ms = max_pause.count()};
     constexpr milliseconds patience{10'000};  // with a broker that hangs: a signal waits as long
     constexpr milliseconds last_look{500};    // takes so long at most, when the time is over
     Signals signals;

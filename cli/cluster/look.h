@@ -28,6 +28,7 @@ struct Left {
 /// kDeadlineExceeded: not in time, and what was left. kCancelled: a signal came. Any other failure
 /// of `ask` ends it.
 base::Status look_until_done(const Common& common, std::optional<Deadline> end,
-                             base::Function<base::Result<Left>(KafkaClient&)> ask);
+                             base::Function<base::Result<Left>(KafkaClient&)> ask,
+                             std::chrono::milliseconds max_pause = std::chrono::seconds(1));
 
 }  // namespace cli

@@ -12,6 +12,7 @@
 #include "cli/client/profile.h"
 #include "cli/cluster/groups.h"
 #include "cli/commands/shell.h"
+#include "cli/links/link_requests.h"
 #include "cli/schemas/registry_client.h"
 #include "cli/terminal/output.h"
 #include "config/broker_options.h"
@@ -91,6 +92,14 @@ base::Result<Words> group_names(const help::Completion& line) {
     return out;
 }
 
+base::Result<Words> link_names(const help::Completion& line) {
+    ASSIGN_OR_RETURN(KafkaClient client, connect_for_completion(line));
+    ASSIGN_OR_RETURN(const auto links, list_links(client));
+    Words out;
+    for (const DescribedLink& link : links) out.push_back(link.name);
+    return out;
+}
+
 /// The options that the command configures; null if there are none.
 const base::OptionTable* configured_options(const help::Command& command) {
     if (command.path.starts_with("moldau topic ")) return &config::topic_options();
@@ -114,6 +123,7 @@ Words values_for(const help::Completion& line, const Words& scenarios) {
     Words out;
     if (value == "TOPIC" && line.command->name != "create") out = topic_names(line).value_or(out);
     if (value == "GROUP") out = group_names(line).value_or(out);
+    if (value == "LINK" && line.command->name != "create") out = link_names(line).value_or(out);
     if (value == "SUBJECT") out = subject_names(line).value_or(out);
     if (value == "VERSION" || value == "SCHEMA") out = {"latest"};
     if (value == "PROFILE") out = Profiles().names();

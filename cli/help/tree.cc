@@ -17,6 +17,7 @@ using ValueName = std::pair<std::string_view, std::string_view>;
 constexpr auto kTextValues = std::to_array<ValueName>({
     {"--set", "KEY=VALUE"},
     {"--bootstrap", "HOST:PORT"},
+    {"--source", "HOST:PORT"},
     {"--against", "HOST:PORT"},
     {"--ca", "FILE"},
     {"--command-config", "FILE"},

@@ -67,6 +67,7 @@ void add_schema(CLI::App& app, Chosen& chosen);
 void add_group(CLI::App& app, Chosen& chosen);
 void add_transaction(CLI::App& app, Chosen& chosen);
 void add_broker(CLI::App& app, Chosen& chosen);
+void add_link(CLI::App& app, Chosen& chosen);
 void add_balance(CLI::App& app, Chosen& chosen);
 void add_cluster(CLI::App& app, Chosen& chosen);
 void add_controller(CLI::App& app, Chosen& chosen);

@@ -1,0 +1,184 @@
+#include "cli/links/link_check.h"
+
+#include <algorithm>
+#include <map>
+
+#include "cli/terminal/output.h"
+#include "config/broker_options.h"
+#include "config/topic_options.h"
+
+namespace cli {
+namespace {
+
+class LinkChecker {
+  public:
+    LinkChecker(const SourceSurvey& source, const config::LinkSettings& settings)
+        : source_(source), settings_(settings) {}
+
+    LinkCheck run(const std::optional<TargetSurvey>& target) {
+        estimate(target ? target->brokers : 1);
+        check_topics();
+        check_topic_options();
+        check_groups();
+        check_broker_options();
+        check_security();
+        if (target) check_target(*target);
+        std::ranges::stable_sort(out_.findings, {}, &LinkCheck::Finding::level);
+        return std::move(out_);
+    }
+
+  private:
+    using enum LinkCheck::Level;
+    using Names = std::vector<std::string>;
+
+    void add(LinkCheck::Level level, std::string text, std::string remedy) {
+        out_.findings.push_back({level, std::move(text), std::move(remedy)});
+    }
+    void add_for(const Names& names, LinkCheck::Level level, const std::string& text,
+                 const std::string& remedy) {
+        constexpr size_t max_names = 5;
+        if (!names.empty()) add(level, text + ": " + abridged(names, max_names), remedy);
+    }
+    template <class Predicate>
+    Names topics_where(Predicate predicate) const {
+        Names out;
+        for (const SourceSurvey::Topic& topic : source_.topics)
+            if (predicate(topic)) out.push_back(topic.name);
+        return out;
+    }
+
+    void estimate(int64_t brokers) {
+        int64_t bytes = 0;
+        bool known = true;
+        for (const SourceSurvey::Topic& topic : source_.topics) {
+            out_.partitions += topic.partitions;
+            out_.records += topic.records;
+            bytes += topic.bytes.value_or(0);
+            known = known && topic.bytes;
+        }
+        if (known) out_.bytes = bytes;
+        int64_t rate = source_.bytes_per_second.value_or(0);
+        if (rate > 0 && settings_.max_bytes_per_second > 0)
+            rate = std::min(rate, std::min(rate, settings_.max_bytes_per_second) * brokers);
+        if (rate <= 0) return;
+        out_.bytes_per_second = rate;
+        if (known)
+            out_.duration_ms =
+                static_cast<int64_t>(1000 * static_cast<double>(bytes) / static_cast<double>(rate));
+    }
+
+    void check_topics() {
+        if (source_.topics.empty())
+            add(warning, "no topic of the source matches, or this user can see none",
+                "Check --topic, and that the user may Describe the topics.");
+        const auto unreadable = std::ranges::find_if(
+            source_.topics, [](const auto& topic) { return !topic.error.empty(); });
+        if (unreadable != source_.topics.end())
+            add_for(topics_where([](const auto& topic) { return !topic.error.empty(); }), blocker,
+                    "these topics can't be read",
+                    "The first error: " + unreadable->error +
+                        ". The user needs Read and DescribeConfigs on each topic.");
+        add_for(topics_where([](const auto& topic) { return topic.old_format; }), blocker,
+                "these topics have records in message format 0 or 1, which can't be copied",
+                "Begin after them with --from, or wait until retention has deleted them.");
+    }
+
+    void check_topic_options() {
+        std::map<std::string, Names> unsupported;  // topics by KEY=VALUE
+        Names tiered;
+        for (const SourceSurvey::Topic& topic : source_.topics)
+            for (const Config& option : topic.options) {
+                const base::Option* ours = config::topic_options().find(option.name);
+                if (option.name == "remote.storage.enable" && option.value == "true")
+                    tiered.push_back(topic.name);
+                else if (ours == nullptr || !base::parse(*ours, option.value).ok())
+                    unsupported[option.name + "=" + option.value].push_back(topic.name);
+            }
+        add_for(tiered, warning, "these topics use tiered storage, which Moldau lacks",
+                "Their remote records are copied too, and are not included in the size.");
+        for (const auto& [option, topics] : unsupported)
+            add_for(topics, warning, "Moldau does not accept " + option + " of",
+                    "The link leaves it out, and copies the other options.");
+    }
+
+    void check_groups() {
+        std::map<std::string, Names> by_type;
+        for (const ListedGroup& group : source_.groups)
+            by_type[group.group_type].push_back(group.group_id);
+        add_for(by_type["share"], warning, "the state of share groups is not copied",
+                "Let them finish their queues. Then: moldau group seek GROUP TOPIC --share --to "
+                "end");
+        add_for(by_type["streams"], warning, "Moldau has no streams groups",
+                "Run these applications with group.protocol=classic here.");
+    }
+
+    void check_broker_options() {
+        if (!source_.broker_options) {
+            add(note, "the brokers' options were not checked",
+                "That needs DescribeConfigs on the cluster.");
+            return;
+        }
+        for (const Config& option : *source_.broker_options) {
+            const bool is_standard = option.value.empty() || option.value.starts_with("kafka.") ||
+                                     option.value.starts_with("org.apache.kafka.");
+            const bool names_class =
+                option.name.ends_with(".class") || option.name.ends_with(".class.name");
+            const bool is_needed =
+                option.name == "authorizer.class.name" ||
+                config::foreign_key(option.name).answer == config::Foreign::Answer::refused;
+            if (names_class && is_needed && !is_standard)
+                add(warning, "Moldau can't load the plug-in " + option.name + "=" + option.value,
+                    "To see what else differs: moldau config migrate server.properties");
+            if (option.name.ends_with("sasl.enabled.mechanisms") &&
+                option.value.find("GSSAPI") != std::string::npos)
+                add(warning, "the source accepts Kerberos (GSSAPI), which Moldau lacks",
+                    "Such clients need SCRAM, PLAIN, OAUTHBEARER or certificates.");
+        }
+    }
+
+    void check_security() {
+        if (const int64_t users = source_.scram_users.value_or(0); users > 0)
+            add(note, "a link can't read the passwords of " + counted(users, "SCRAM user"),
+                "To keep them: moldau user import --help");
+    }
+
+    void check_target(const TargetSurvey& target) {
+        if (target.cluster_id == source_.cluster_id) {
+            add(blocker, "the source is this cluster itself",
+                "Name the source with --source, and the cluster that copies it with -b.");
+            return;
+        }
+        add_for(topics_where([&](const auto& topic) { return target.topics.contains(topic.name); }),
+                blocker, "this cluster has topics with the same names",
+                "Delete them here, or leave them out: --exclude-topic NAME");
+        const int64_t replicas = settings_.replication_factor > 0 ? settings_.replication_factor
+                                                                  : target.replication_factor;
+        const int64_t needed = out_.bytes.value_or(0) * replicas;
+        if (target.free_bytes && needed > *target.free_bytes)
+            add(blocker,
+                "with " + counted(replicas, "replica") + " the copy needs " + bytes_text(needed) +
+                    ", and the brokers have " + bytes_text(*target.free_bytes) + " free",
+                "Add brokers or disks, or copy less: --topic, --from");
+        if (const int64_t acls = source_.acls.value_or(0); acls > 0 && !target.has_authorizer)
+            add(warning,
+                "the source has " + counted(acls, "ACL") + ", and this cluster has no authorizer",
+                "Every client may do everything here. To change that, set authorizer.class.name.");
+    }
+
+    const SourceSurvey& source_;
+    const config::LinkSettings& settings_;
+    LinkCheck out_;
+};
+
+}  // namespace
+
+int64_t LinkCheck::blockers() const {
+    return std::ranges::count(findings, Level::blocker, &Finding::level);
+}
+
+LinkCheck check_link(const SourceSurvey& source, const std::optional<TargetSurvey>& target,
+                     const config::LinkSettings& settings) {
+    return LinkChecker(source, settings).run(target);
+}
+
+}  // namespace cli

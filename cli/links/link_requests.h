@@ -1,0 +1,49 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "base/status.h"
+#include "cli/client/kafka_client.h"
+#include "config/link_options.h"
+#include "kafka/link_summary.h"
+#include "kafka/messages/alter_link.h"
+
+// Requests about cluster links. Each makes one attempt, for KafkaClient::retry.
+namespace cli {
+
+using kafka::DescribedCopy;
+using kafka::DescribedCopyPartition;
+using kafka::DescribedLink;
+using LinkAction = kafka::AlterLinkRequest::Action;
+
+base::Result<std::vector<DescribedLink>> list_links(KafkaClient&);
+/// With only these topics, or all if there are none. kNotFound: there is no such link or topic.
+base::Result<DescribedLink> describe_link(KafkaClient&, const std::string& name,
+                                          const std::vector<std::string>& topics = {});
+/// Returns the topics that it changed.
+base::Result<std::vector<std::string>> alter_link(KafkaClient&, const kafka::AlterLinkRequest&);
+
+/// Options without a value are left out, so the settings have no secrets.
+base::Result<config::LinkSettings> link_settings(const std::vector<kafka::ConfigValue>& options);
+
+/// The properties in `file`, with the contents of the files that they name; none if `file` is
+/// empty. The variables for this cluster's credentials don't apply: those must not reach another
+/// cluster.
+base::Result<ClientProperties> read_source_config(const std::string& file, base::TimestampMs now);
+/// Connects from this machine, not through the brokers.
+base::Result<KafkaClient> connect_to_source(const std::string& bootstrap,
+                                            const std::string& config_file, Deadline);
+/// Marks a failure as the source's, and adapts its remedy.
+base::Status source_failure(const base::Status&);
+
+/// Runs `request` against the source, with retries and a timeout of its own.
+template <class Request>
+auto query_source(KafkaClient& source, const Common& common, Request request)
+    -> decltype(request()) {
+    source.set_deadline(common.deadline());
+    auto result = source.retry(request);
+    if (!result.ok()) return source_failure(result.status());
+    return result;
+}
+
+}  // namespace cli

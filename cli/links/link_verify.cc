@@ -1,0 +1,253 @@
+#include "cli/links/link_verify.h"
+
+#include <algorithm>
+#include <thread>
+
+#include "cli/cluster/describe.h"
+#include "cli/cluster/groups.h"
+#include "cli/links/log_cursor.h"
+#include "cli/links/source_survey.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/progress.h"
+#include "spdlog/fmt/fmt.h"
+
+namespace cli {
+namespace {
+
+class LinkVerifier {
+  public:
+    LinkVerifier(KafkaClient& source, KafkaClient& copy, const DescribedLink& link,
+                 config::LinkSettings settings, const VerifyOptions& options)
+        : source_(source),
+          copy_(copy),
+          link_(link),
+          settings_(std::move(settings)),
+          options_(options) {}
+
+    base::Result<LinkVerification> run() {
+        ASSIGN_OR_RETURN(const auto metadata,
+                         at_source([&] { return source_.metadata(std::nullopt); }));
+        const std::string cluster = metadata.cluster_id.value_or("");
+        if (!link_.source_cluster_id.empty() && cluster != link_.source_cluster_id)
+            return base::precondition("this address leads to cluster " + cluster +
+                                      ", but the link's source is " + link_.source_cluster_id +
+                                      "\nName the source: --source HOST:PORT");
+        for (const Topic& topic : metadata.topics) {
+            const std::string name = topic.name.value_or("");
+            source_partitions_[name] = std::ssize(topic.partitions);
+            if (options_.whole_link && is_linked_topic(topic, settings_) &&
+                std::ranges::count(link_.topics, name, &DescribedCopy::name) == 0)
+                out_.differences.push_back(name + ": the source has it, and the link does not");
+        }
+        for (const DescribedCopy& topic : link_.topics) {
+            progress_.tell("comparing " + displayable(topic.name),
+                           static_cast<int>(100 * out_.topics.size() / link_.topics.size()));
+            const size_t before = out_.differences.size();
+            out_.topics.push_back({.name = topic.name, .partitions = std::ssize(topic.partitions)});
+            RETURN_IF_ERROR(compare_topic(topic));
+            out_.topics.back().differences = static_cast<int64_t>(out_.differences.size() - before);
+        }
+        progress_.tell("comparing groups", std::nullopt);
+        RETURN_IF_ERROR(compare_groups());
+        return std::move(out_);
+    }
+
+  private:
+    using Options = std::map<std::string, std::string>;
+
+    template <class Request>
+    auto at_source(Request request) -> decltype(request()) {
+        return query_source(source_, options_.common, request);
+    }
+    template <class Request>
+    auto at_copy(Request request) -> decltype(request()) {
+        copy_.set_deadline(options_.common.deadline());
+        return copy_.retry(request);
+    }
+    void differ(const std::string& subject, const std::string& text) {
+        out_.differences.push_back(subject + ": " + text);
+    }
+
+    /// The options that decide which records a topic accepts and keeps.
+    static base::Result<Options> options_of(KafkaClient& client, const std::string& topic) {
+        const std::vector<std::string> names{"cleanup.policy", "max.message.bytes",
+                                             "message.timestamp.type", "retention.bytes",
+                                             "retention.ms"};
+        ASSIGN_OR_RETURN(Connection* const broker, client.any());
+        ASSIGN_OR_RETURN(const auto configs, describe_configs(*broker, ConfigOf::topic, {topic},
+                                                              names, client.deadline()));
+        Options out;
+        for (const Config& config : configs) out[config.name] = config.value;
+        return out;
+    }
+
+    base::Status compare_topic(const DescribedCopy& topic) {
+        const auto found = source_partitions_.find(topic.name);
+        if (found == source_partitions_.end()) {
+            differ(topic.name, "the source has no such topic, or this user can't see it");
+            return base::ok();
+        }
+        const bool cut_over = base::is_cut_over(topic.state);
+        const int64_t count = std::ssize(topic.partitions);
+        if (found->second > count || (found->second < count && !cut_over))
+            differ(topic.name, fmt::format("{} at the source, and {} here",
+                                           counted(found->second, "partition"), count));
+        ASSIGN_OR_RETURN(Options ours, at_copy([&] { return options_of(copy_, topic.name); }));
+        ASSIGN_OR_RETURN(Options theirs,
+                         at_source([&] { return options_of(source_, topic.name); }));
+        for (const auto& [name, value] : theirs)
+            if (!cut_over && settings_.sync_topic_configs && ours[name] != value)
+                differ(topic.name,
+                       fmt::format("{} is {} at the source, and {} here", name, value, ours[name]));
+        const bool compacted =
+            (ours["cleanup.policy"] + theirs["cleanup.policy"]).find("compact") !=
+            std::string::npos;
+        OffsetQuery query;
+        for (base::PartitionIndex i = 0; i < std::min(count, found->second); ++i)
+            query.partitions.emplace(topic.name, i);
+        // In this order, a healthy copy never seems to be ahead of its source.
+        ASSIGN_OR_RETURN(const auto here, at_copy([&] { return list_all_offsets(copy_, query); }));
+        ASSIGN_OR_RETURN(const auto there,
+                         at_source([&] { return list_all_offsets(source_, query); }));
+        for (const DescribedCopyPartition& p : topic.partitions) {
+            const TopicPartition partition{topic.name, p.index};
+            if (!query.partitions.contains(partition)) continue;
+            OffsetRange copied = here.resolved.at(partition).range;
+            if (cut_over && p.copied_end >= 0) copied.end = p.copied_end;
+            const OffsetRange original = there.resolved.at(partition).range;
+            copies_[partition] = {copied.end, cut_over};
+            compare_ranges(topic, p, original, copied);
+            RETURN_IF_ERROR(compare_records(
+                partition,
+                {std::max(original.start, copied.start), std::min(original.end, copied.end)},
+                compacted));
+        }
+        return base::ok();
+    }
+
+    void compare_ranges(const DescribedCopy& topic, const DescribedCopyPartition& p,
+                        OffsetRange original, OffsetRange copied) {
+        const std::string name = partition_text({topic.name, p.index});
+        if (copied.end > original.end)
+            differ(name, fmt::format("the source ends at offset {}, and the copy at {}",
+                                     original.end, copied.end));
+        else if (base::is_cut_over(topic.state) && copied.end < original.end)
+            differ(name, fmt::format("offsets {} to {} of the source were not copied before the "
+                                     "cut-over",
+                                     copied.end, original.end - 1));
+        else if (kafka::has_failed(p) && !base::is_cut_over(topic.state))
+            differ(name, "copying has stopped: " + p.failure_message);
+        else out_.topics.back().behind += original.end - std::max(copied.end, original.start);
+        if (copied.start > original.start)
+            out_.notes.push_back(
+                fmt::format("{}: the source starts at offset {}, and the copy at {}", name,
+                            original.start, copied.start));
+    }
+
+    base::Status compare_records(const TopicPartition& partition, OffsetRange common,
+                                 bool compacted) {
+        std::vector<OffsetRange> ranges{common};
+        if (!options_.all_records && common.end - common.start > 2 * verified_sample)
+            ranges = {{common.start, common.start + verified_sample},
+                      {common.end - verified_sample, common.end}};
+        const int32_t max_bytes = options_.all_records ? 8 << 20 : 256 << 10;
+        LogComparison result;
+        for (const OffsetRange range : ranges) {
+            LogCursor theirs(
+                [&](base::Offset from) {
+                    return at_source(
+                        [&] { return fetch_batches(source_, partition, from, max_bytes); });
+                },
+                range);
+            LogCursor ours(
+                [&](base::Offset from) {
+                    return at_copy(
+                        [&] { return fetch_batches(copy_, partition, from, max_bytes); });
+                },
+                range);
+            const base::Status compared = compare_logs(theirs, ours, compacted, result);
+            if (absl::IsDataLoss(compared)) result.difference = base::message(compared);
+            else if (absl::IsOutOfRange(compared))  // retention has overtaken the comparison
+                out_.notes.push_back(base::message(compared) + "; the rest was not compared");
+            else RETURN_IF_ERROR(compared);
+        }
+        out_.topics.back().equal += result.equal;
+        out_.topics.back().compacted += result.compacted;
+        if (!result.difference.empty()) differ(partition_text(partition), result.difference);
+        return base::ok();
+    }
+
+    /// Offsets are synced at intervals, so a difference counts only if it lasts.
+    base::Status compare_groups() {
+        constexpr std::chrono::milliseconds pause{200}, margin{1000}, max_wait{30'000};
+        ASSIGN_OR_RETURN(const auto groups, at_source([&] { return list_groups(source_); }));
+        std::map<std::string, TopicOffsets> pending;
+        for (const ListedGroup& group : groups) {
+            if (!has_linked_offsets(group, settings_)) continue;
+            ASSIGN_OR_RETURN(TopicOffsets offsets,
+                             at_source([&] { return fetch_commits(source_, group.group_id); }));
+            std::erase_if(offsets, [&](const auto& one) { return !copies_.contains(one.first); });
+            if (!offsets.empty()) pending[group.group_id] = std::move(offsets);
+        }
+        out_.groups = std::ssize(pending);
+        const auto end =
+            std::chrono::steady_clock::now() +
+            std::min(std::chrono::milliseconds(2 * settings_.sync_groups_interval_ms) + margin,
+                     max_wait);
+        for (const auto& [group, offsets] : pending) {
+            ASSIGN_OR_RETURN(std::string difference, group_difference(group, offsets));
+            while (!difference.empty() && std::chrono::steady_clock::now() < end) {
+                std::this_thread::sleep_for(pause);
+                ASSIGN_OR_RETURN(difference, group_difference(group, offsets));
+            }
+            if (!difference.empty()) differ("group " + group, difference);
+        }
+        return base::ok();
+    }
+
+    /// The offset here must lie between the source's `earlier` offset and its current one.
+    base::Result<std::string> group_difference(const std::string& group,
+                                               const TopicOffsets& earlier) {
+        ASSIGN_OR_RETURN(const auto here, at_copy([&] { return fetch_commits(copy_, group); }));
+        ASSIGN_OR_RETURN(auto current, at_source([&] { return fetch_commits(source_, group); }));
+        for (const auto& [partition, before] : earlier) {
+            const base::Offset now = current.try_emplace(partition, before).first->second;
+            const Copied& copied = copies_.at(partition);
+            const auto found = here.find(partition);
+            if (found == here.end())
+                return fmt::format("offset {} of {} is missing here", now,
+                                   partition_text(partition));
+            if (found->second < std::min({before, now, copied.end}) ||
+                (found->second > std::max(before, now) && !copied.cut_over))
+                return fmt::format("its offset in {} is {} at the source, and {} here",
+                                   partition_text(partition), now, found->second);
+        }
+        return "";
+    }
+
+    struct Copied {
+        base::Offset end = 0;
+        bool cut_over = false;
+    };
+
+    KafkaClient& source_;
+    KafkaClient& copy_;
+    const DescribedLink& link_;
+    const config::LinkSettings settings_;
+    const VerifyOptions& options_;
+    std::map<std::string, int64_t> source_partitions_;  // by topic
+    std::map<TopicPartition, Copied> copies_;
+    Progress progress_;
+    LinkVerification out_;
+};
+
+}  // namespace
+
+base::Result<LinkVerification> verify_link(KafkaClient& source, KafkaClient& copy,
+                                           const DescribedLink& link,
+                                           const VerifyOptions& options) {
+    ASSIGN_OR_RETURN(config::LinkSettings settings, link_settings(link.options));
+    return LinkVerifier(source, copy, link, std::move(settings), options).run();
+}
+
+}  // namespace cli

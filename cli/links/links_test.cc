@@ -1,0 +1,175 @@
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+
+#include "cli/links/link_check.h"
+#include "cli/links/link_flags.h"
+#include "cli/links/link_reversal.h"
+#include "cli/links/link_view.h"
+#include "cli/links/link_wait.h"
+#include "cli/links/log_cursor.h"
+#include "kafka/records/builder.h"
+
+namespace cli {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// A link whose only partition has copied `end` of `source_end` offsets.
+DescribedLink link_at(int64_t end, int64_t source_end, int64_t lag_ms = 0) {
+    const DescribedCopyPartition partition{.leader = 0,
+                                           .report_age_ms = 100,
+                                           .progress = {.start_offset = 0,
+                                                        .end_offset = end,
+                                                        .source_end_offset = source_end,
+                                                        .lag_ms = lag_ms}};
+    return {.name = "old",
+            .source_cluster_id = "source",
+            .sync = {{.part = "topics", .age_ms = 5}},
+            .topics = {{.name = "orders", .partitions = {partition}}}};
+}
+
+config::LinkSettings settings_for(LinkFlags flags) {
+    flags.source = "kafka:9092";
+    return link_settings(link_options_of(flags, 0).value()).value();
+}
+
+TEST(LinkFlags, PatternsBecomeOptions) {
+    const auto settings = settings_for(
+        {.topics = {"a.b", "orders*"}, .excluded_topics = {"*-tmp"}, .groups = {"g(1)"}});
+    EXPECT_TRUE(settings.topics.matches("a.b"));
+    EXPECT_FALSE(settings.topics.matches("axb"));
+    EXPECT_TRUE(settings.topics.matches("orders-eu"));
+    EXPECT_FALSE(settings.topics.matches("orders-tmp"));
+    EXPECT_TRUE(settings.groups.matches("g(1)"));
+}
+
+TEST(LinkFlags, RejectsExpressionsOffsetsAndSecrets) {
+    EXPECT_FALSE(link_options_of({.topics = {"a|b"}}, 0).ok());
+    EXPECT_FALSE(link_options_of({.from = "17"}, 0).ok());
+    const auto secret = link_options_of({.set = {"sasl.password=hunter2"}}, 0);
+    ASSERT_FALSE(secret.ok());
+    EXPECT_EQ(base::message(secret.status()).find("hunter2"), std::string::npos);
+}
+
+TEST(LinkView, AnUnreportedOrFailedPartitionMakesTheLagUnknown) {
+    DescribedLink link = link_at(5, 5);
+    EXPECT_EQ(link_json(link)["caught_up"], true);
+    link.topics[0].partitions.emplace_back().index = 1;
+    EXPECT_EQ(link_json(link)["caught_up"], false);
+    EXPECT_TRUE(link_json(link)["lag_ms"].is_null());
+    link = link_at(5, 5);
+    link.topics[0].partitions[0].failure = base::CopyFailure::diverged;
+    EXPECT_EQ(link_json(link)["condition"], "failed");
+    EXPECT_TRUE(link_json(link)["lag_records"].is_null());
+}
+
+TEST(LinkView, ALinkThatHasNotListedTopicsHasNotCaughtUp) {
+    EXPECT_EQ(link_json({.name = "old"})["condition"], "starting");
+}
+
+TEST(CatchUpWatch, NeedsAFreshReportAndTheEndThatItNames) {
+    CatchUpWatch watch;
+    EXPECT_NE(watch.observe(link_at(5, 5), 50ms)->what, "");
+    EXPECT_EQ(watch.observe(link_at(5, 10, 20), 200ms)->percent, 50);
+    EXPECT_NE(watch.observe(link_at(10, 900, 5000), 400ms)->what, "");
+    EXPECT_EQ(watch.observe(link_at(900, 901, 20), 600ms)->what, "");
+}
+
+TEST(CatchUpWatch, FailsIfWaitingCannotHelp) {
+    DescribedLink link = link_at(5, 10);
+    link.topics[0].state = base::CopyState::paused;
+    EXPECT_FALSE(CatchUpWatch().observe(link, 1s).ok());
+    link = {.sync = {{.part = "topics", .error = "refused"}}};
+    EXPECT_TRUE(CatchUpWatch().observe(link, 1s).ok());
+    EXPECT_FALSE(CatchUpWatch().observe(link, CatchUpWatch::contact_timeout).ok());
+}
+
+TEST(CutOverProgress, EndsWhenWritableOrCopyingAgain) {
+    DescribedLink link = link_at(5, 5);
+    link.topics[0].state = base::CopyState::stopping;
+    EXPECT_NE(cut_over_progress(link, false)->what, "");
+    link.topics[0].state = base::CopyState::writable;
+    EXPECT_EQ(cut_over_progress(link, false)->what, "");
+    link.topics[0].state = base::CopyState::copying;
+    EXPECT_EQ(exit_code(cut_over_progress(link, false).status()), Exit::unmet);
+}
+
+TEST(LinkReversal, ConcernsOnlyWritableCopiesOfThisCluster) {
+    DescribedLink link = link_at(5, 5);
+    const config::NameFilter all = settings_for({}).topics;
+    EXPECT_FALSE(find_reversals({link}, "source", all).ok());
+    link.topics[0].state = base::CopyState::writable;
+    link.topics[0].partitions[0].copied_end = 5;
+    EXPECT_FALSE(find_reversals({link}, "another", all).ok());
+    const OffsetListing here{.resolved = {{{"orders", 0}, {.range = {0, 8}}}}};
+    const auto cuts = reversal_cuts(find_reversals({link}, "source", all).value(), here);
+    ASSERT_EQ(cuts.size(), 1U);
+    EXPECT_EQ(cuts[0].offsets.start, 5);
+    EXPECT_EQ(cuts[0].offsets.end, 8);
+}
+
+using Log = std::map<base::Offset, std::string>;
+
+/// Each record is a batch of its own, and each fetch returns one batch.
+LogCursor cursor_over(const Log& log, kafka::Codec codec) {
+    const auto fetch = [log, codec](base::Offset from) -> base::Result<base::Bytes> {
+        const auto found = log.lower_bound(from);
+        if (found == log.end()) return base::Bytes();
+        kafka::BatchBuilder builder({.compression = {codec}, .base_offset = found->first});
+        builder.add(1, "key", found->second);
+        return std::move(builder).build();
+    };
+    return {fetch, {0, 10}};
+}
+
+LogComparison compared(const Log& source, const Log& copy, bool compacted) {
+    LogCursor theirs = cursor_over(source, kafka::Codec::lz4);
+    LogCursor ours = cursor_over(copy, kafka::Codec::none);
+    LogComparison out;
+    EXPECT_TRUE(compare_logs(theirs, ours, compacted, out).ok());
+    return out;
+}
+
+TEST(CompareLogs, FindsOtherValuesAndMissingRecords) {
+    const Log log{{0, "a"}, {1, "b"}, {2, "c"}};
+    EXPECT_EQ(compared(log, log, false).equal, 3);
+    EXPECT_EQ(compared(log, {{0, "a"}, {1, "x"}}, true).difference,
+              "the records at offset 1 differ");
+    EXPECT_EQ(compared(log, {{0, "a"}, {1, "b"}}, false).difference,
+              "the copy lacks the record at offset 2");
+    const LogComparison cleaned = compared(log, {{2, "c"}}, true);
+    EXPECT_EQ(cleaned.difference, "");
+    EXPECT_EQ(cleaned.compacted, 2);
+}
+
+TEST(LinkCheck, BlocksOnNamesSpaceAndOldFormats) {
+    const SourceSurvey source{.cluster_id = "source",
+                              .topics = {{.name = "orders", .bytes = 4000},
+                                         {.name = "old", .bytes = 0, .old_format = true}},
+                              .bytes_per_second = 2000};
+    TargetSurvey target{
+        .brokers = 1, .topics = {"orders"}, .replication_factor = 3, .free_bytes = 11'999};
+    EXPECT_EQ(check_link(source, target, settings_for({})).blockers(), 3);
+    target.free_bytes = 12'000;
+    const LinkCheck limited = check_link(source, target, settings_for({.rate = 1000}));
+    EXPECT_EQ(limited.blockers(), 2);
+    EXPECT_EQ(limited.duration_ms, 4000);
+}
+
+TEST(LinkCheck, WarnsOfFeaturesThatMoldauLacks) {
+    const SourceSurvey source{
+        .topics = {{.name = "orders",
+                    .options = {{.name = "remote.storage.enable", .value = "true"},
+                                {.name = "retention.ms", .value = "5"}}}},
+        .groups = {{.group_id = "app", .group_type = "streams"}},
+        .broker_options = {{{.name = "authorizer.class.name", .value = "com.example.Ranger"},
+                            {.name = "sasl.enabled.mechanisms", .value = "GSSAPI,PLAIN"}}}};
+    const LinkCheck check = check_link(source, std::nullopt, settings_for({}));
+    EXPECT_EQ(check.blockers(), 0);
+    EXPECT_EQ(check.findings.size(), 4U);
+    EXPECT_EQ(check.duration_ms, std::nullopt);
+}
+
+}  // namespace
+}  // namespace cli
