@@ -4,7 +4,7 @@ moldau_embed(console_files broker::console
     console/page/console.html console/page/console.js console/page/decode.js console/page/dom.js
     console/page/groups.js console/page/icon.svg console/page/messages.js console/page/topics.js
     console/page/charts.js console/page/forms.js console/page/security.js console/page/status.js
-    console/page/balance.js console/page/topic_stats.js console/page/schemas.js
+    console/page/balance.js console/page/topic_stats.js console/page/schemas.js console/page/links.js
     ${CMAKE_SOURCE_DIR}/base/theme/theme.css)
 
 moldau_library(broker
@@ -39,7 +39,7 @@ moldau_library(broker
         access/access.cc access/file_stamps.cc access/issuer_keys.cc access/jwks_endpoint.cc access/keys.cc
         access/passwords.cc access/revocation_file.cc access/scram_users.cc access/tokens.cc
         audit/cluster_changes.cc audit/event.cc audit/topic.cc audit/topic_changes.cc
-        console/balance.cc
+        console/balance.cc console/links.cc
         console/acls.cc console/body.cc console/charts.cc console/cluster.cc console/configs.cc console/console.cc
         console/controllers.cc console/groups.cc console/messages.cc console/offsets.cc console/produce.cc
         console/reset.cc console/safety.cc console/sampler.cc console/timeline.cc console/topic_admin.cc

@@ -7,6 +7,7 @@
 #include "broker/console/configs.h"
 #include "broker/console/controllers.h"
 #include "broker/console/groups.h"
+#include "broker/console/links.h"
 #include "broker/console/messages.h"
 #include "broker/console/offsets.h"
 #include "broker/console/produce.h"
@@ -23,7 +24,7 @@ namespace broker::console {
 
 // The files of page/ and base/theme/, embedded by CMake.
 extern const std::string_view api_js, balance_js, charts_js, cluster_js, configs_js, console_css,
-    console_html, console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, theme_css,
+    console_html, console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, theme_css, links_js,
     message_js, messages_js, produce_js, reader_js, reset_js, schemas_js, security_js, status_js,
     topic_stats_js, topics_js;
 
@@ -69,6 +70,7 @@ const http::Router<StaticRoute>& static_routes() {
             public_file("/forms.js", forms_js, kScript),
             public_file("/groups.js", groups_js, kScript),
             public_file("/icon.svg", icon_svg, "image/svg+xml"),
+            public_file("/links.js", links_js, kScript),
             public_file("/look.css", theme_css, kStyle),
             public_file("/message.js", message_js, kScript),
             public_file("/messages.js", messages_js, kScript),
@@ -146,6 +148,7 @@ const http::Router<Console::Route>& Console::api() {
         {"configs", Route::none, &Console::with_query<describe_configs>},
         {"controllers", Route::cluster, &Console::serve_controllers},
         {"balance", Route::cluster, &Console::serve_balance},
+        {"links", Route::cluster, &Console::with_query<describe_links>},
         {"produce", Route::none, &Console::with_body<produce>, Method::post},
     };
     static const http::Router<Route> all("/console/api/", routes);

@@ -3,12 +3,13 @@ import { ping } from "./api.js";
 import { broker, controllers, overview, timeline } from "./cluster.js";
 import { el, named, time, update } from "./dom.js";
 import { group, groups } from "./groups.js";
+import { links, oneLink } from "./links.js";
 import { schemas, subject } from "./schemas.js";
 import { security } from "./security.js";
 import { pause, refreshFailed, warn } from "./status.js";
 import { partitions, topic, topics } from "./topics.js";
 
-const pages = { "": overview, topics, topic, partitions, groups, group, schemas, subject, timeline, controllers, broker, security };
+const pages = { "": overview, topics, topic, partitions, groups, group, schemas, subject, links, link: oneLink, timeline, controllers, broker, security };
 const main = document.getElementById("main");
 
 let navigation = new AbortController();
@@ -79,7 +80,7 @@ async function watchBroker() {
 
 /** Marks the current page in the navigation and focuses its heading, for screen readers. */
 function announcePage(name) {
-  const section = { topic: "topics", partitions: "topics", group: "groups", subject: "schemas", broker: "" }[name] ?? name;
+  const section = { topic: "topics", partitions: "topics", group: "groups", subject: "schemas", link: "links", broker: "" }[name] ?? name;
   for (const a of document.querySelectorAll("#pages a")) {
     if (a.getAttribute("href") === `#/${section}`) a.setAttribute("aria-current", "page");
     else a.removeAttribute("aria-current");

@@ -52,6 +52,7 @@ PAGES = {
     "topic/orders/partitions": ["Partition", "in sync"],
     "topic/orders/configuration": ["Only what is set"],
     "groups": [MARKUP, "Stable"],
+    "links": ["This cluster copies no other."],
     "timeline": ["The last hour", "Broker 1"],
     "controllers": ["active controller", "voter"],
     "security": ["authorizer.class.name"],

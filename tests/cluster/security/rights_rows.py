@@ -320,6 +320,7 @@ def console_rows(topic: Topic) -> list[ConsoleRow]:
         row("timeline", "describe cluster"),
         row("controllers", "describe cluster"),
         row("balance", "describe cluster"),
+        row("links", "describe cluster"),
         row("topics", "describe topic", omits=name),
         row("partitions", "describe topic", omits=name),
         row(f"partitions?topic={name}", "describe topic"),
