@@ -247,3 +247,31 @@ groups:
         annotations:
           summary: "The schema registry on {{ $labels.instance }} keeps failing requests"
           runbook_url: docs/runbooks/alerts.md#moldauschemaregistryfails
+
+      - alert: MoldauLinkPartitionsFailed
+        expr: sum by (namespace, job, link) (moldau_link_failed_partitions) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The link {{ $labels.link }} has stopped copying {{ $value }} partitions"
+          runbook_url: docs/runbooks/alerts.md#moldaulinkpartitionsfailed
+
+      # The first copy of a large source also lags, so that this fires until it is complete.
+      - alert: MoldauLinkLags
+        expr: max by (namespace, job, link) (moldau_link_lag_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The link {{ $labels.link }} is {{ $value | humanizeDuration }} behind its source"
+          runbook_url: docs/runbooks/alerts.md#moldaulinklags
+
+      - alert: MoldauLinkSyncStale
+        expr: min by (namespace, job, link, kind) (moldau_link_sync_age_seconds) > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The link {{ $labels.link }} has not synced {{ $labels.kind }} for {{ $value | humanizeDuration }}"
+          runbook_url: docs/runbooks/alerts.md#moldaulinksyncstale

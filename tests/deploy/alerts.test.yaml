@@ -429,3 +429,27 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 13m
         exp_samples: [{labels: '{alertname="MoldauSchemaRegistryFails", job="m"}', value: 1}]
+
+  - name: a link that has stopped and lags, and one that lags for a moment after an election
+    interval: 1m
+    input_series:
+      - series: moldau_link_failed_partitions{job="m", instance="0", link="stopped"}
+        values: 0x4 2x25
+      - series: moldau_link_lag_seconds{job="m", instance="0", link="stopped"}
+        values: 0x4 60+60x25
+      - series: moldau_link_sync_age_seconds{job="m", instance="0", link="stopped", kind="groups"}
+        values: 1x4 60+60x25
+      - series: moldau_link_failed_partitions{job="m", instance="0", link="well"}
+        values: 0x30
+      - series: moldau_link_lag_seconds{job="m", instance="0", link="well"}
+        values: 0x9 90 150 0x19
+      - series: moldau_link_sync_age_seconds{job="m", instance="0", link="well", kind="groups"}
+        values: 1x9 90 150 1x19
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 4m}
+      - expr: count by (alertname, link) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="MoldauLinkPartitionsFailed", link="stopped"}', value: 1}
+          - {labels: '{alertname="MoldauLinkLags", link="stopped"}', value: 1}
+          - {labels: '{alertname="MoldauLinkSyncStale", link="stopped"}', value: 1}
