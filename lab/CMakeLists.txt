@@ -20,7 +20,8 @@ moldau_embed(lab_texts lab
     scenario/ready/controller-killed.lab scenario/ready/disk-full.lab scenario/ready/leader-killed.lab
     scenario/ready/network-cut.lab scenario/ready/power-loss.lab scenario/ready/rolling-restart.lab
     scenario/ready/power-loss-one-stays-dark.lab scenario/ready/slow-disk.lab scenario/ready/zone-outage.lab
-    scenario/ready/broker-gone-for-good.lab scenario/ready/scale-down.lab scenario/ready/scale-up.lab)
+    scenario/ready/broker-gone-for-good.lab scenario/ready/scale-down.lab scenario/ready/scale-up.lab
+    scenario/ready/cluster-lost.lab)
 moldau_library(lab
     COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
@@ -28,7 +29,7 @@ moldau_library(lab
         commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
         faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
         faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
-        faults/platform.cc faults/silence.cc faults/target.cc faults/wall_clock.cc
+        faults/platform.cc faults/silence.cc faults/target.cc faults/wall_clock.cc faults/linked_clusters.cc
         live/live_view.cc live/picture.cc
         report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
         report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
@@ -52,7 +53,7 @@ moldau_library(lab_sim
 moldau_test(lab_test
     SOURCES
         checker/checker_test.cc checker/history_test.cc checker/imitation_test.cc checker/replica_hash_test.cc
-        checker/group_checks_test.cc checker/transaction_checks_test.cc
+        checker/failover_test.cc checker/group_checks_test.cc checker/transaction_checks_test.cc
     DEPS lab_checker lab_sim)
 
 moldau_test(lab_report_test

@@ -9,7 +9,8 @@ constexpr uint32_t most_partitions = 1'000'000;
 
 bool is_of_a_client(Op op) { return op != Op::replica && op != Op::replica_hash; }
 bool needs_an_offset(const Event& e) {
-    return e.op == Op::poll || e.op == Op::drain || e.op == Op::replica_hash;
+    return e.op == Op::poll || e.op == Op::drain || e.op == Op::replica_hash ||
+           e.op == Op::failed_over;
 }
 
 }  // namespace
@@ -54,6 +55,11 @@ base::Status Checker::add(const Event& e) {
     if (e.op == Op::name_partition || e.op == Op::name_process || e.op == Op::name_group)
         return name(e);
     RETURN_IF_ERROR(known(e));
+    if (e.op == Op::failed_over) {
+        take_failover(trace_, e);
+        groups_.take_failover(e);
+        return base::ok();
+    }
     if (e.op >= Op::share_fetch) {
         queues_.take(trace_, e);
         return base::ok();
@@ -95,6 +101,7 @@ Report Checker::finish() {
     queues_.judge(trace_);
     replicas_.judge(trace_);
     Report out{.events = events_, .begin_ns = begin_ns_};
+    out.not_copied = trace_.not_copied;
     for (PartitionTrace& p : trace_.partitions)
         out.partitions.push_back({std::move(p.name), p.sent, p.acknowledged, p.refused, p.in_doubt,
                                   p.polls, p.drains, p.exempt, p.drained_from, p.drained_until,

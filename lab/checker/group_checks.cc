@@ -29,6 +29,17 @@ void GroupChecks::take(Trace& trace, const Event& e) {
     }
 }
 
+void GroupChecks::take_failover(const Event& e) {
+    generations_.clear();
+    for (auto& [of, share] : shares_) {
+        if (of.second != e.partition) continue;
+        share.polled.clear_from(e.offset);
+        share.highest = std::min(share.highest, e.offset);
+        share.committed = -1;
+        share.generation = -1;
+    }
+}
+
 /// Two in one generation; of an older one nothing can be said, as members learn late of a newer.
 void GroupChecks::own(Trace& trace, const Event& e, Share& share, const char* how) {
     if (e.epoch < 0 || e.epoch < share.generation) return;

@@ -17,6 +17,8 @@ class GroupChecks {
     void use_member_epochs(uint32_t group) { with_member_epochs_.insert(group); }
     /// assign, poll, commit, fetch_committed, made_of
     void take(Trace&, const Event&);
+    /// On the standby, generations begin again, and a committed offset may be an older one.
+    void take_failover(const Event&);
     /// After judge(): what was drained is known.
     void judge(Trace&) const;
 

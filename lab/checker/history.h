@@ -41,8 +41,9 @@ enum class Op : uint8_t {
     reject,           // the same
     dead_letter,      // ok: the dead-letter topic has a record for `offset`
     queue_finished,   // ok: the share group has nothing left in [offset, until)
+    failed_over,      // ok: all clients move to a cluster whose copy of the log ends at `offset`
 };
-inline constexpr uint8_t ops = 26;
+inline constexpr uint8_t ops = 27;
 
 enum class Phase : uint8_t {
     invoke,

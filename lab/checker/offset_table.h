@@ -27,6 +27,12 @@ class OffsetTable {
         }
         return (*last_)[index(offset)];
     }
+    /// `first` >= 0.
+    void clear_from(base::Offset first) {
+        for (auto& [number, page] : pages_)
+            for (base::Offset i = 0; i < page_size; ++i)
+                if (number * page_size + i >= first) (*page)[index(i)] = 0;
+    }
     /// Calls `each(offset, number)` for what is set, by rising offset.
     template <class Each>
     void for_each(Each each) const {

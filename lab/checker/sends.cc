@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <string>
 
 #include "lab/checker/trace.h"
@@ -71,6 +72,23 @@ base::Status take_send(Trace& trace, const Event& e) {
     ++(e.phase == Phase::fail ? partition.refused : partition.in_doubt);
     partition.failed_ns = e.time_ns;
     return base::ok();
+}
+
+void take_failover(Trace& trace, const Event& e) {
+    PartitionTrace& partition = trace.partitions[e.partition];
+    trace.not_copied = std::max<int64_t>(trace.not_copied, 0);
+    for (auto& values : trace.values)
+        for (Sent& sent : values) {
+            if (sent.partition != e.partition || std::max(sent.offset, sent.read_at) < e.offset)
+                continue;
+            if (sent.outcome == Outcome::ok) ++trace.not_copied;
+            sent = {.partition = e.partition, .outcome = Outcome::info};
+        }
+    partition.acked.clear_from(e.offset);
+    partition.polled.clear_from(e.offset);
+    partition.max_acked = std::min(partition.max_acked, e.offset - 1);
+    partition.proven = std::min(partition.proven, e.offset);
+    partition.stable = std::min(partition.stable, e.offset);
 }
 
 void end_waits(Trace& trace) {

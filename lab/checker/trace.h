@@ -103,6 +103,7 @@ struct Trace {
     std::vector<Process> processes;
     std::vector<std::vector<Sent>> values;  // by producer, then by counter
     absl::flat_hash_map<uint64_t, Cursor> cursors;
+    int64_t not_copied = -1;  // see Report
     Findings findings;
 
     /// Null if there is none.
@@ -123,6 +124,8 @@ base::Status take_send(Trace&, const Event&);
 void end_waits(Trace&);
 /// poll, drain, drained, assign, revoke, finished, removed.
 void take_read(Trace&, const Event&);
+/// failed_over: values at or above the standby's end are gone, and their offsets are used again.
+void take_failover(Trace&, const Event&);
 /// list_end and list_stable_end.
 void take_list_end(Trace&, const Event&);
 /// What can be said only when all has been seen.

@@ -24,12 +24,30 @@ PartitionState state_of(const kafka::MetadataResponse::MetadataResponsePartition
 Watch::Watch(const cli::Access& access, const std::vector<Broker>& brokers,
              const std::string& topic, size_t partitions)
     : access_(access), topic_(topic), changes_(partitions) {
+    start_polling(brokers);
+}
+
+Watch::~Watch() { stop_polling(); }
+
+void Watch::start_polling(const std::vector<Broker>& brokers) {
+    end_ = false;
     for (const Broker& broker : brokers) threads_.emplace_back([this, broker] { poll(broker); });
 }
 
-Watch::~Watch() {
+void Watch::stop_polling() {
     end_ = true;
     for (std::thread& thread : threads_) thread.join();
+    threads_.clear();
+}
+
+void Watch::move_to(const std::vector<Broker>& brokers) {
+    stop_polling();
+    {
+        const std::lock_guard lock(mutex_);
+        responses_.clear();
+        for (std::vector<Change>& of_one : changes_) of_one.push_back({monotonic_ns(), {}});
+    }
+    start_polling(brokers);
 }
 
 void Watch::poll(const Broker& broker) {

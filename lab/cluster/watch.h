@@ -26,6 +26,9 @@ class Watch {
     ~Watch();
     Watch(const Watch&) = delete;
 
+    /// Watches another cluster from now on, whose leader epochs are unrelated.
+    void move_to(const std::vector<Broker>& brokers);
+
     /// The current state of each partition.
     std::vector<PartitionState> now() const;
 
@@ -52,6 +55,8 @@ class Watch {
         std::vector<PartitionState> partitions;
     };
 
+    void start_polling(const std::vector<Broker>&);
+    void stop_polling();
     void poll(const Broker&);
     void on_response(int32_t broker, const kafka::MetadataResponse&);
     void forget(int32_t broker);

@@ -14,7 +14,7 @@ namespace {
 class RdMember final : public Member {
   public:
     RdMember(Shared& shared, uint32_t process, const std::string& group)
-        : membership_(shared, process, group, shared.options.topics) {
+        : shared_(shared), membership_(shared, process, group, shared.options.topics) {
         // Lost partitions already belong to another member, so their commit is rejected.
         membership_.before_revocation = [this] { RdMember::commit(); };
     }
@@ -25,13 +25,29 @@ class RdMember final : public Member {
     }
     /// Commits synchronously.
     void commit() override {
-        if (membership_.positions().empty()) return;
-        membership_.commit([this](rd_kafka_topic_partition_list_t* offsets) {
-            return rd_kafka_commit(membership_.client(), offsets, 0);
-        });
+        if (membership_.positions().empty() || shared_.cluster_lost) return;
+        membership_.commit(
+            [this](rd_kafka_topic_partition_list_t* offsets) { return send_commit(offsets); });
     }
 
   private:
+    /// rd_kafka_commit() would wait a whole session for a coordinator that is gone.
+    rd_kafka_resp_err_t send_commit(const rd_kafka_topic_partition_list_t* offsets) {
+        constexpr int wait_ms = 50;
+        const std::unique_ptr<rd_kafka_queue_t, cli::Destroy<rd_kafka_queue_destroy>> results(
+            rd_kafka_queue_new(membership_.client()));
+        const auto error =
+            rd_kafka_commit_queue(membership_.client(), offsets, results.get(), nullptr, nullptr);
+        if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return error;
+        while (!shared_.cluster_lost) {
+            const std::unique_ptr<rd_kafka_event_t, cli::Destroy<rd_kafka_event_destroy>> result(
+                rd_kafka_queue_poll(results.get(), wait_ms));
+            if (result) return rd_kafka_event_error(result.get());
+        }
+        return RD_KAFKA_RESP_ERR__TIMED_OUT;
+    }
+
+    const Shared& shared_;
     Membership membership_;
 };
 

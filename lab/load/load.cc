@@ -127,13 +127,18 @@ Load::Load(std::unique_ptr<HistoryFile> history, const Options& options,
     : history_(std::move(history)), shared_(new Shared{.options = options, .history = *history_}) {
     shared_->tallies = std::vector<Tally>(partitions.size());
     shared_->partitions = std::move(partitions);
-    const std::vector<Role> roles = roles_of(*shared_);
-    last_reader_ = name_all(*shared_, roles);
+    last_reader_ = name_all(*shared_, roles_of(*shared_));
+    shared_->next_values.resize(last_reader_);
+    start_clients();
+}
+
+void Load::start_clients() {
     uint32_t next = 0;
-    for (const Role& role : roles)
+    for (const Role& role : roles_of(*shared_))
         for (uint32_t i = 0; i < role.count; ++i)
             threads_[role.stage].emplace_back(role.run, std::ref(*shared_), next++);
-    if (options.churn) threads_[Stage::runs_to_end].emplace_back(churn, std::ref(*shared_));
+    if (shared_->options.churn)
+        threads_[Stage::runs_to_end].emplace_back(churn, std::ref(*shared_));
 }
 
 void Load::join(Stage stage) {
@@ -148,11 +153,29 @@ base::Result<std::unique_ptr<Load>> Load::start(const Options& options) {
     return std::unique_ptr<Load>(new Load(std::move(history), options, std::move(partitions)));
 }
 
-Load::~Load() {
+Load::~Load() { stop_clients(); }
+
+void Load::stop_clients() {
     shared_->given_up = true;  // first, so that readers notice that there are no `ends`
     shared_->no_more_sends = shared_->no_more_input = shared_->read_all = shared_->end = true;
     for (const Stage stage : {Stage::sends, Stage::transforms, Stage::consumes, Stage::runs_to_end})
         join(stage);
+}
+
+void Load::abandon_cluster() {
+    shared_->cluster_lost = true;
+    stop_clients();
+}
+
+void Load::resume_on(const cli::Common& standby, const std::vector<base::Offset>& ends) {
+    for (uint32_t i = 0; i < ends.size(); ++i)
+        history_->add(
+            {.op = Op::failed_over, .process = last_reader_, .partition = i, .offset = ends[i]});
+    shared_->options.common = standby;
+    shared_->no_more_sends = shared_->no_more_input = shared_->read_all = shared_->end = false;
+    shared_->given_up = shared_->cluster_lost = false;
+    shared_->stuck = 0;  // members that were stopped count themselves
+    start_clients();
 }
 
 base::Result<bool> Load::end(base::Function<void(const char*)> done) {

@@ -37,8 +37,16 @@ class Load {
     /// Makes an end() that is running in another thread return soon.
     void give_up() { shared_->given_up = true; }
 
+    /// Stops all clients without waiting for their cluster, which is gone.
+    void abandon_cluster();
+    /// After abandon_cluster(): starts them again on a standby whose partitions end at `ends`. Not
+    /// for loads with transactions, compacted topics or a share group.
+    void resume_on(const cli::Common& standby, const std::vector<base::Offset>& ends);
+
   private:
     Load(std::unique_ptr<HistoryFile>, const Options&, std::vector<Partition>);
+    void start_clients();
+    void stop_clients();
     void join(Stage);
 
     std::unique_ptr<HistoryFile> history_;

@@ -29,7 +29,11 @@ Membership::Membership(Shared& shared, uint32_t process, const std::string& grou
     CHECK(rd_kafka_subscribe(client_.get(), subscription.get()) == RD_KAFKA_RESP_ERR_NO_ERROR);
 }
 
-Membership::~Membership() { rd_kafka_consumer_close(client_.get()); }
+Membership::~Membership() {
+    if (shared_.cluster_lost)
+        rd_kafka_destroy_flags(client_.release(), RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    else rd_kafka_consumer_close(client_.get());
+}
 
 cli::RdMessage Membership::poll(int wait_ms) {
     cli::RdMessage message(rd_kafka_consumer_poll(client_.get(), wait_ms));

@@ -8,7 +8,7 @@ void produce(Shared& shared, uint32_t process) {
     constexpr int wait_ms = 2;
     const std::vector<uint32_t> partitions = shared.partitions_for(Use::plain);
     Pace pace(static_cast<double>(shared.options.rate) / shared.options.producers);
-    uint64_t counter = 0;
+    uint64_t& counter = shared.next_values[process];
     while (!shared.no_more_sends) {
         const auto sender = make_sender(shared, process, shared.plain, counter);
         while (!shared.no_more_sends && !sender->broken()) {

@@ -96,6 +96,7 @@ struct Shared {
     LatencyCounter pauses;                    // stalls of partitions, of at least least_gap_ns
     std::atomic<bool> no_more_sends{false};   // does not apply to transformers
     std::atomic<bool> given_up{false};        // all waits are abandoned
+    std::atomic<bool> cluster_lost{false};    // members neither commit nor leave their group
     std::atomic<bool> no_more_input{false};   // transformers stop once they have committed `ends`
     std::atomic<bool> end{false};             // stops members and watchers
     std::atomic<bool> read_all{false};        // consumers stop once they have read up to `ends`
@@ -103,6 +104,7 @@ struct Shared {
     /// The start and end offset of each partition. They are set before `no_more_input` and
     /// `read_all`, but may be missing if the load is `given_up`.
     std::vector<std::pair<int64_t, int64_t>> ends;
+    std::vector<uint64_t> next_values;  // by process; outlives a plain producer's restart
     Counts plain, transactional, transformed, keys;
     std::atomic<uint64_t> committed{0}, aborted{0}, commits_in_doubt{0};  // transactions
     std::atomic<uint64_t> polled{0};

@@ -155,6 +155,8 @@ struct Run {
     std::vector<Violation> anomalies;  // the first of each kind
     uint64_t anomaly_count = 0;        // the total
     int64_t lost = 0;  // acknowledged records that were missing in the end; -1: not all were read
+    /// Acknowledged records that the standby lacked at a failover; not in `lost`. -1: no failover.
+    int64_t not_copied = -1;
     uint64_t committed = 0;  // transactions
     Placement placement;
     Setup setup;

@@ -34,8 +34,14 @@ std::string losses(const Run& run) {
     return out + ".";
 }
 
+std::string failover_loss(const Run& run) {
+    return "The failover lost " + count_text(static_cast<uint64_t>(run.not_copied)) + " of " +
+           counted_text(acknowledged(run), "acknowledged record") +
+           ", which the link had not copied yet";
+}
+
 std::string misses(const Run& run) {
-    std::string out = "Nothing was lost, but ";
+    std::string out = run.not_copied > 0 ? failover_loss(run) + ", and " : "Nothing was lost, but ";
     const auto missed = std::ranges::count_if(run.expectations, [](auto& e) { return !e.met; });
     if (missed == 0) return out + run.why + ".";
     if (missed != 1)
@@ -93,6 +99,8 @@ std::string headline(const Run& run) {
         case Verdict::kept:
             break;
     }
+    if (run.not_copied > 0)
+        return failover_loss(run) + ". All others are there, and " + outages_clause(run) + ".";
     return "Nothing was lost: all " + counted_text(acknowledged(run), "acknowledged record") +
            " are there, and " + outages_clause(run) + ".";
 }

@@ -22,7 +22,7 @@ using Clock = std::chrono::steady_clock;
 Conductor::Conductor(const Scenario& scenario, Target& target,
                      const std::vector<Watch::Broker>& brokers, const Watch& watch,
                      const load::Shared& load, Recorder& recorder, LiveView& screen,
-                     cli::Signals& signals)
+                     cli::Signals& signals, base::Function<base::Status()> move_to_standby)
     : scenario_(scenario),
       target_(target),
       brokers_(brokers),
@@ -30,7 +30,8 @@ Conductor::Conductor(const Scenario& scenario, Target& target,
       load_(load),
       recorder_(recorder),
       screen_(screen),
-      signals_(signals) {}
+      signals_(signals),
+      move_to_standby_(std::move(move_to_standby)) {}
 
 base::Status Conductor::check_actions(const Scenario& scenario, const Target& target) {
     for (const Instruction& one : scenario.instructions)
@@ -96,10 +97,12 @@ base::Status Conductor::execute(const Instruction& line) {
     recorder_.set_activity(line.text);
     const size_t at = steps_.size();
     using Kind = Step::Kind;
-    const Kind kind = line.verb == Verb::load                               ? Kind::load
-                      : line.verb == Verb::heal || line.verb == Verb::start ? Kind::heal
-                      : line.verb >= Verb::wait_in_sync                     ? Kind::wait
-                                                                            : Kind::fault;
+    const bool heals =
+        line.verb == Verb::heal || line.verb == Verb::start || line.verb == Verb::fail_over;
+    const Kind kind = line.verb == Verb::load           ? Kind::load
+                      : heals                           ? Kind::heal
+                      : line.verb >= Verb::wait_in_sync ? Kind::wait
+                                                        : Kind::fault;
     steps_.push_back({.kind = kind, .text = line.text, .from = recorder_.now()});
     base::Status status = dispatch(line);
     steps_[at].until = recorder_.now();
@@ -116,6 +119,8 @@ base::Status Conductor::dispatch(const Instruction& line) {
             return wait(line.seconds);
         case Verb::heal:
             return heal();
+        case Verb::fail_over:
+            return fail_over();
         case Verb::wait_in_sync:
             return wait_in_sync(line.seconds);
         case Verb::wait_leaders:

@@ -19,7 +19,8 @@ class Conductor {
   public:
     /// The brokers include those that the scenario adds later.
     Conductor(const Scenario&, Target&, const std::vector<Watch::Broker>&, const Watch&,
-              const load::Shared& load, Recorder&, LiveView&, cli::Signals&);
+              const load::Shared& load, Recorder&, LiveView&, cli::Signals&,
+              base::Function<base::Status()> move_to_standby);
 
     /// Executes all lines, and repeats them until `min_seconds` have passed. With `ends_on_time` it
     /// stops at that time even in mid-scenario, as soon as no fault is active. After each pass it
@@ -97,6 +98,8 @@ class Conductor {
     /// stays active until the next attempt.
     base::Status undo();
     base::Status heal();
+    /// Ends the active faults by leaving their cluster behind.
+    base::Status fail_over();
 
     // In resizing.cc.
     base::Status resize(const Instruction&);
@@ -137,6 +140,7 @@ class Conductor {
     Recorder& recorder_;
     LiveView& screen_;
     cli::Signals& signals_;
+    base::Function<base::Status()> move_to_standby_;  // the target, the watch and the load
     std::vector<Step> steps_;
     std::string failed_;
     std::vector<ActiveFault> active_;

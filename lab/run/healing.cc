@@ -152,6 +152,18 @@ base::Status Conductor::heal() {
     return seen.ok() || absl::IsInternal(undone) || absl::IsCancelled(undone) ? undone : seen;
 }
 
+base::Status Conductor::fail_over() {
+    RETURN_IF_ERROR(wait_for_effects());
+    const double began = recorder_.now();
+    RETURN_IF_ERROR(move_to_standby_());
+    for (const ActiveFault& active : std::exchange(active_, {}))
+        record_start(steps_[active.step], began);
+    leaderless_.reset();
+    steps_.back().detail = "the standby took over, and the clients restarted there";
+    screen_.note(steps_.back().detail);
+    return base::ok();
+}
+
 /// When all brokers that a fault terminated served again, if something other than the lab restarted
 /// them.
 std::optional<double> Conductor::restarted_at(const ActiveFault& active) {

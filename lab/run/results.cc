@@ -28,6 +28,7 @@ class ResultsBuilder {
             if (one.kind == Step::Kind::fault) run_.faults.push_back(impact_of(one));
         write_anomalies();
         run_.committed = report_.commits;
+        run_.not_copied = report_.not_copied;
         run_.whole = between(0, run_.seconds);
         run_.lost = static_cast<int64_t>(report_.findings.count(Anomaly::lost));
         if (run_.lost == 0 && report_.findings.count(Anomaly::undrained) > 0) run_.lost = -1;

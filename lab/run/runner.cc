@@ -16,6 +16,7 @@
 #include "lab/cluster/cleanup.h"
 #include "lab/cluster/watch.h"
 #include "lab/faults/external_cluster.h"
+#include "lab/faults/linked_clusters.h"
 #include "lab/faults/local_cluster.h"
 #include "lab/load/load.h"
 #include "lab/run/conductor.h"
@@ -89,6 +90,9 @@ class Runner {
 
     base::Status start() {
         if (settings_.native) RETURN_IF_ERROR(check_native_client(scenario_, !settings_.against));
+        if (scenario_.standby && settings_.minutes > 0)
+            return base::invalid(
+                "a scenario with `standby` can't be repeated: leave out --minutes");
         if (!settings_.against) RETURN_IF_ERROR(start_cluster());
         cli::Interruption interruption([this] { return interrupted(); });
         if (settings_.against) RETURN_IF_ERROR(find_cluster());
@@ -109,6 +113,7 @@ class Runner {
                 {one.node_id, one.host + ":" + std::to_string(one.port), one.rack.value_or("")});
         made_topic_ = true;  // it may exist even if no response arrives
         for (const cli::NewTopic& one : topics_) RETURN_IF_ERROR(make_topic(client, one));
+        if (linked_ != nullptr) RETURN_IF_ERROR(linked_->link());
         if (scenario_.all_group_types)
             RETURN_IF_ERROR(client.retry([&] {
                 return cli::alter_configs(client, {queue_configs(load_options())},
@@ -130,11 +135,34 @@ class Runner {
                                                            [this] { return interrupted(); }));
         if (settings_.native) native_ = cluster->grpc();
         brokers_ = cluster->spares();
+        if (scenario_.standby) return start_standby(std::move(cluster));
         target_ = std::move(cluster);
         return base::ok();
     }
 
+    base::Status start_standby(std::unique_ptr<LocalCluster> primary) {
+        screen_.note("starting a standby of " + cli::counted(scenario_.brokers, "broker"));
+        ASSIGN_OR_RETURN(auto standby, LocalCluster::start(in_folder("standby"),
+                                                           brokers_for(scenario_, settings_.seed),
+                                                           [this] { return interrupted(); }));
+        auto both = std::make_unique<LinkedClusters>(std::move(primary), std::move(standby));
+        linked_ = both.get();
+        target_ = std::move(both);
+        return base::ok();
+    }
+
+    base::Status move_to_standby() {
+        const cli::Interruption interruption([this] { return interrupted(); });
+        load_->abandon_cluster();
+        ASSIGN_OR_RETURN(const auto standby, linked_->fail_over(topic_));
+        load_->resume_on(target_->clients(), standby.ends);
+        watch_->move_to(standby.brokers);
+        return base::ok();
+    }
+
     base::Status find_cluster() {
+        if (scenario_.standby)
+            return base::invalid("`standby` is possible only with brokers that the lab starts");
         if (scenario_.all_group_types)
             return base::invalid(
                 "`all group types` is possible only with brokers that the lab starts: it needs "
@@ -224,7 +252,7 @@ class Runner {
         const double total = std::max(scenario_.seconds(), settings_.minutes * 60);
         Recorder recorder(*load_, *watch_, screen_, scenario_.min_isr, total);
         Conductor conductor(scenario_, *target_, brokers_, *watch_, load_->seen(), recorder,
-                            screen_, signals_);
+                            screen_, signals_, [this] { return move_to_standby(); });
         ending_.status = conductor.run(settings_.minutes * 60, settings_.ends_on_time);
         RETURN_IF_ERROR(recorder.history_status());
         ending_.cut_short = absl::IsCancelled(ending_.status);
@@ -301,6 +329,7 @@ class Runner {
     LiveView screen_;
     std::optional<TemporaryFolder> folder_;  // outlives the brokers in it
     std::unique_ptr<Target> target_;
+    LinkedClusters* linked_ = nullptr;  // the target, if the scenario has a standby
     std::optional<load::GrpcAccess> native_;
     std::vector<Watch::Broker> brokers_;  // with those that are added later
     std::unique_ptr<Watch> watch_;

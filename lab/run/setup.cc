@@ -118,7 +118,8 @@ load::Options load_for(const Scenario& scenario, const std::string& first_topic)
     out.acks = scenario.acks_all ? "all" : "1";
     out.churn = scenario.churn;
     out.imitations = scenario.imitations;
-    out.watch_ends = !scenario.no_ends;
+    // A pending query would delay the clients' move to the standby.
+    out.watch_ends = !scenario.no_ends && !scenario.standby;
     out.removal = scenario.retention > 0;
     // Otherwise clients take up to ten seconds to reconnect after all brokers were down.
     out.set = {"reconnect.backoff.max.ms=1000"};
@@ -146,6 +147,8 @@ base::Status check_native_client(const Scenario& scenario, bool starts_brokers) 
             "--client native or python is possible only with brokers that the lab starts: Moldau's "
             "own "
             "client connects to controller listeners, and others don't tell where theirs are");
+    if (scenario.standby)
+        return base::invalid("--client native or python is not possible with `standby`");
     if (!scenario.acks_all)
         return base::invalid(
             "--client native or python is not possible with `acks 1`: Moldau's own client waits "

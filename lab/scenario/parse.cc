@@ -36,6 +36,7 @@ constexpr std::array switches{
     Phrase<bool Scenario::*>{"imitations", &Scenario::imitations},
     Phrase<bool Scenario::*>{"all group types", &Scenario::all_group_types},
     Phrase<bool Scenario::*>{"secure", &Scenario::secure},
+    Phrase<bool Scenario::*>{"standby", &Scenario::standby},
 };
 constexpr std::array acks{Phrase<bool>{"all", true}, Phrase<bool>{"1", false}};
 
@@ -91,6 +92,7 @@ constexpr std::array verbs{
     VerbInfo{"start", Verb::start, FaultAction::launch, "started "},
     VerbInfo{"reassign partition of", Verb::reassign},
     VerbInfo{"heal", Verb::heal},
+    VerbInfo{"fail over", Verb::fail_over},
     VerbInfo{"wait until in sync", Verb::wait_in_sync},
     VerbInfo{"wait until led", Verb::wait_leaders},
     VerbInfo{"wait until flowing", Verb::wait_progress},
@@ -123,6 +125,7 @@ constexpr std::array selector_kinds{
 
 constexpr std::array measures{
     Phrase<Measure>{"lost", Measure::lost},
+    Phrase<Measure>{"not copied", Measure::not_copied},
     Phrase<Measure>{"anomalies", Measure::anomalies},
     Phrase<Measure>{"refused", Measure::refused},
     Phrase<Measure>{"in doubt", Measure::in_doubt},
@@ -255,6 +258,7 @@ class Parser {
     base::Status instruction(Words& words, Instruction one);
     base::Status details(Words& words, Instruction& to) const;
     base::Status check_resize(const Instruction&) const;
+    base::Status check_failover() const;
     base::Status expectation(Words& words);
     base::Status reconcile_settings();
 
@@ -372,6 +376,7 @@ base::Status Parser::instruction(Words& words, Instruction one) {
 
 base::Status Parser::details(Words& words, Instruction& to) const {
     if (to.verb == Verb::heal) return base::ok();
+    if (to.verb == Verb::fail_over) return check_failover();
     if (to.verb == Verb::load) {
         ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
         return base::ok();
@@ -435,6 +440,13 @@ base::Status Parser::check_resize(const Instruction& step) const {
     return base::ok();
 }
 
+base::Status Parser::check_failover() const {
+    if (!out_.standby) return base::invalid("`fail over` needs `standby` before the first step");
+    if (std::ranges::count(out_.instructions, Verb::fail_over, &Instruction::verb) > 0)
+        return base::invalid("there is only one standby, and it has taken over already");
+    return base::ok();
+}
+
 base::Status Parser::expectation(Words& words) {
     Expectation one{.text = text_};
     const auto* statistic = words.take_one(statistics);
@@ -475,6 +487,11 @@ base::Status Parser::reconcile_settings() {
         return base::invalid("a min isr of " + std::to_string(out_.min_isr) +
                              " needs as many replicas, not " + std::to_string(out_.replicas));
     if (out_.transactions && !out_.acks_all) return base::invalid("`transactions` need `acks all`");
+    if (out_.standby && (out_.transactions || out_.churn || out_.all_group_types || out_.secure ||
+                         out_.uses_balancer()))
+        return base::invalid(
+            "`standby` can't be combined with `transactions`, `churn`, `all group types`, `secure` "
+            "or steps of the balancer");
     if (out_.instructions.empty())
         return base::invalid("nothing is done here yet; begin with `load 10s`");
     return base::ok();

@@ -5,7 +5,7 @@ namespace lab {
 // The files in ready/.
 extern const std::string_view leader_killed_lab, controller_killed_lab, rolling_restart_lab,
     network_cut_lab, disk_full_lab, slow_disk_lab, power_loss_lab, power_loss_one_stays_dark_lab,
-    zone_outage_lab, scale_up_lab, scale_down_lab, broker_gone_for_good_lab;
+    zone_outage_lab, scale_up_lab, scale_down_lab, broker_gone_for_good_lab, cluster_lost_lab;
 
 const std::vector<ReadyScenario>& ready_scenarios() {
     static const std::vector<ReadyScenario> all{
@@ -21,6 +21,7 @@ const std::vector<ReadyScenario>& ready_scenarios() {
         {"scale-up", scale_up_lab},
         {"scale-down", scale_down_lab},
         {"broker-gone-for-good", broker_gone_for_good_lab},
+        {"cluster-lost", cluster_lost_lab},
     };
     return all;
 }

@@ -62,6 +62,7 @@ enum class Verb : uint8_t {
     start,            // starts a broker that is down; other faults stay active
     reassign,         // moves a partition off the broker, and back with the broker as leader
     heal,             // undoes all faults so far: starts, resumes, joins, frees
+    fail_over,        // the standby replaces the cluster, and all clients restart there
     wait_in_sync,     // until all replicas are in sync, for at most `seconds`
     wait_leaders,     // until every partition has a leader
     wait_progress,    // until every partition acknowledges records
@@ -94,6 +95,7 @@ struct Instruction {
 /// The quantity that an expectation constrains.
 enum class Measure : uint8_t {
     lost,
+    not_copied,
     anomalies,
     refused,
     in_doubt,
@@ -129,6 +131,7 @@ struct Scenario {
     bool transactions = false, churn = false, no_ends = false;
     bool all_group_types = false;  // also a group of both protocols, and a share group
     bool imitations = false;  // values look like journal frames, record batches and index heads
+    bool standby = false;     // a second cluster copies the first through a link
     int retention = 0;        // bytes that a partition keeps; 0: all
     /// If the lab starts the cluster: clients log in over TLS; key=value options for every broker.
     bool secure = false;

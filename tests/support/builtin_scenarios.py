@@ -9,6 +9,7 @@ READY = sorted((ROOT / "lab/scenario/ready").glob("*.lab"))
 WHOLE = "MOLDAU_WHOLE_SCENARIOS" in os.environ
 # The lab's error for each scenario that it can't run in containers or pods.
 REFUSED = {"broker-gone-for-good": "destroy is possible only with brokers that the lab starts",
+           "cluster-lost": "`standby` is possible only with brokers that the lab starts",
            "disk-full": "fill-disk is not possible here, because",
            "power-loss": "lose-power is not possible here, because",
            "power-loss-one-stays-dark": "lose-power is not possible here, because",
