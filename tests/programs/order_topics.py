@@ -19,11 +19,11 @@ def named(clients: Collection[str], *kinds: str) -> list[str]:
 
 
 class Orders:
-    """Writes 0, 1, 2, ... exactly once to each client's orders topic, until end() is called."""
+    """Writes the numbers from `first` on exactly once to each client's orders topic, until end() is called."""
 
-    def __init__(self, bootstrap: str, clients: Collection[str]) -> None:
+    def __init__(self, bootstrap: str, clients: Collection[str], first: int = 0) -> None:
         self.topics = named(clients, "orders")
-        self.count = 0
+        self.count = first
         self.first_error: confluent_kafka.KafkaError | None = None
         self.producer = confluent_kafka.Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True,
                                                   "message.timeout.ms": 0, "log_level": 0})
@@ -31,12 +31,14 @@ class Orders:
         self.thread = threading.Thread(target=self.write, daemon=True)
         self.thread.start()
 
+    def records(self, number: int) -> list[tuple[str, bytes]]:
+        return [(topic, b"%d" % number) for topic in self.topics]
+
     def write(self) -> None:
         while not self.ended.wait(BURST_SECONDS):
             for number in range(self.count, self.count + BURST):
-                for topic in self.topics:
-                    self.producer.produce(topic, b"%d" % number, partition=number % PARTITIONS,
-                                          on_delivery=self.delivered)
+                for topic, value in self.records(number):
+                    self.producer.produce(topic, value, partition=number % PARTITIONS, on_delivery=self.delivered)
             self.count += BURST
             self.producer.poll(0)
 

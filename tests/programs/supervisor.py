@@ -39,10 +39,13 @@ def install() -> None:
 class Client:
     """Counts a client's transactions, and restarts it whenever it exits, until end() is called."""
 
-    def __init__(self, name: str, bootstrap: str, folder: pathlib.Path, report: Callable[[str], None]) -> None:
+    def __init__(self, name: str, bootstrap: str, folder: pathlib.Path, report: Callable[[str], None],
+                 started: int = 0) -> None:
+        """`started`: the earlier starts of this client, whose number makes its transactions' names unique."""
         self.name, self.bootstrap, self.report = name, bootstrap, report
         self.log = folder / f"{name}.log"
-        self.started = self.committed = self.aborted = 0
+        self.started = started
+        self.committed = self.aborted = 0
         self.last_commit = 0.0
         self.longest_pause = (0.0, 0.0)  # the longest pause between two commits, and when it ended
         self.ended = False
