@@ -22,7 +22,7 @@ cluster) exec /usr/bin/python3 -m bench.suite.run --only events --only large --o
 partitions | transactions) exec /usr/bin/python3 -m bench.suite.run --only "$wanted" "$@" ;;
 esac
 for module in broker.scale broker.schemas clients.client clients.client_failover clients.python_producer controller.controller \
-    groups.groups replication.failover replication.profile_leader replication.small_batches \
+    groups.groups replication.failover replication.link replication.profile_leader replication.small_batches \
     security.security storage.compaction; do
     [[ $wanted != "${module#*.}" ]] || exec /usr/bin/python3 -m "bench.$module" "$@"
 done
