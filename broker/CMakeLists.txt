@@ -50,6 +50,7 @@ moldau_library(broker
         handlers/describe_configs.cc handlers/describe_producers.cc handlers/describe_topic_partitions.cc
         handlers/list_config_resources.cc handlers/log_dirs.cc handlers/sasl.cc
         handlers/consumer_groups.cc
+        handlers/links.cc
         handlers/describe_share_group_offsets.cc handlers/end_offsets.cc handlers/share_group_offsets.cc
         handlers/share_groups.cc handlers/share_state_calls.cc
         handlers/share_state.cc
@@ -74,6 +75,7 @@ moldau_library(broker
         settings.cc
     APART ${console_files}
     DEPS
+        kafka_client
         schema_remote
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
         share_leader registry_api registry_core

@@ -105,7 +105,7 @@ OUTSIDE = ("bench", "examples", "tests")
 PURE = [
     r"base/(backoff|protobuf|throttle)",
     r"controller/(balancer|decisions)/\w+",
-    r"controller/service/(access_events|authorization|denial|events|refusals)",
+    r"controller/service/(access_events|authorization|denial|events|link_events|refusals)",
     r"controller/raft/\w+",
     r"controller/quorum/(roster|send_queue|wire)",
     r"controller/rpc/wire",

@@ -1,11 +1,14 @@
 // Changes of ACLs, users, tokens, quotas, features and the cluster's members.
 #include <algorithm>
+#include <array>
 #include <string>
 #include <vector>
 
 #include "absl/strings/ascii.h"
 #include "broker/audit/changes.h"
 #include "broker/audit/results.h"
+#include "config/link_options.h"
+#include "config/value_mistakes.h"
 #include "metadata/delegation_token.h"
 #include "security/rights/acl.h"
 #include "spdlog/fmt/fmt.h"
@@ -54,6 +57,12 @@ std::string quota_entity(const Entity& entity) {
 
 std::string scram_mechanism(int8_t code) {
     return code == 1 ? "SCRAM-SHA-256" : code == 2 ? "SCRAM-SHA-512" : "unknown";
+}
+
+std::string link_action(kafka::AlterLinkRequest::Action action) {
+    constexpr std::array<std::string_view, 8> names = {"create", "alter",   "delete",   "pause",
+                                                       "resume", "promote", "failover", "reverse"};
+    return std::string(base::name_in(names, action));
 }
 
 /// The request identifies the token by its secret; the audit record uses its id instead.
@@ -118,6 +127,27 @@ void describe(const kafka::AlterUserScramCredentialsRequest& request,
         sink.add(results.apply({"user", one.name, {{"delete", scram_mechanism(one.mechanism)}}}));
     for (const auto& one : request.upsertions)
         sink.add(results.apply({"user", one.name, {{"set", scram_mechanism(one.mechanism)}}}));
+}
+
+/// Also adds the topics that changed, so that a topic's history includes its cut-over. A rejected
+/// request shows only the address, as a misspelled option may hold a secret.
+void describe(const kafka::AlterLinkRequest& request, const kafka::AlterLinkResponse& response,
+              const ChangeSink& sink) {
+    const std::string action = link_action(request.action);
+    Change change{"link", request.name, {{"action", action}}, response.error_code};
+    const bool accepted = response.error_code == kafka::ErrorCode::none;
+    for (const auto& option : request.options) {
+        const std::string name = config::printable_key(option.name);
+        const bool shown =
+            (accepted && !config::is_link_secret(name)) || name == "bootstrap.servers";
+        if (option.value)
+            change.details.emplace_back("set." + name, shown ? *option.value : "[hidden]");
+        else change.details.emplace_back("delete." + name, "");
+    }
+    sink.add(std::move(change));
+    for (const auto& topic : response.topics)
+        sink.add(
+            {"topic", topic, {{"link", request.name}, {"action", action}}, response.error_code});
 }
 
 void describe(const kafka::CreateDelegationTokenRequest& request,

@@ -7,6 +7,11 @@ moldau_library(decisions
     APART log_election.cc
     DEPS base identity proto kafka metadata rights)
 
+# Apart from the others, as links_sim has a mutated copy instead.
+moldau_library(link_decisions
+    COLD copies.cc link_progress.cc link_sync.cc links.cc
+    DEPS decisions)
+
 moldau_test(controller_test
     SOURCES
         brokers_test.cc configs_test.cc drains_test.cc elections_test.cc features_test.cc liveness_test.cc

@@ -15,15 +15,6 @@ using kafka::ErrorCode;
 using Filter = kafka::DeleteAclsRequest::DeleteAclsFilter;
 using FilterResult = kafka::DeleteAclsResponse::DeleteAclsFilterResult;
 
-rights::Acl acl_to_create(const kafka::CreateAclsRequest::AclCreation& in) {
-    return {{static_cast<rights::ResourceType>(in.resource_type), in.resource_name,
-             static_cast<rights::PatternType>(in.resource_pattern_type)},
-            in.principal,
-            in.host,
-            static_cast<rights::Operation>(in.operation),
-            static_cast<rights::Permission>(in.permission_type)};
-}
-
 rights::AclFilter filter_of(const Filter& in) {
     return {static_cast<rights::ResourceType>(in.resource_type_filter),
             in.resource_name_filter,
@@ -48,6 +39,15 @@ FilterResult::DeleteAclsMatchingAcl matching_acl_of(const rights::Acl& acl) {
 }
 
 }  // namespace
+
+rights::Acl acl_to_create(const kafka::CreateAclsRequest::AclCreation& in) {
+    return {{static_cast<rights::ResourceType>(in.resource_type), in.resource_name,
+             static_cast<rights::PatternType>(in.resource_pattern_type)},
+            in.principal,
+            in.host,
+            static_cast<rights::Operation>(in.operation),
+            static_cast<rights::Permission>(in.permission_type)};
+}
 
 std::optional<Error> newer_acl_refusal(const metadata::Image& image,
                                        const kafka::CreateAclsRequest& request) {

@@ -33,31 +33,6 @@ std::optional<std::string> address_of(const std::string& text) {
     return std::nullopt;
 }
 
-kafka::Outcome<QuotaEntity> entity_of(const QuotaEntry& entry) {
-    QuotaEntity out;
-    for (const auto& part : entry.entity) {
-        auto* const name = part.entity_type == "user"        ? &out.user
-                           : part.entity_type == "client-id" ? &out.client_id
-                           : part.entity_type == "ip"        ? &out.ip
-                                                             : nullptr;
-        if (name == nullptr)
-            return invalid("Unhandled client quota entity type: " + part.entity_type);
-        if (*name) return invalid("Duplicate client quota entity type: " + part.entity_type);
-        if (part.entity_name && part.entity_name->empty())
-            return invalid("Empty " + part.entity_type + " not supported");
-        *name = part.entity_name.value_or("");
-    }
-    if (out == QuotaEntity{}) return invalid("Invalid empty client quota entity");
-    if (!out.ip) return out;
-    if (out.user || out.client_id)
-        return invalid("Quotas of an ip can't be of a user or a client-id, too");
-    if (out.ip->empty()) return out;
-    const auto address = address_of(*out.ip);
-    if (!address) return invalid(*out.ip + " is not a valid IP");
-    out.ip = address;
-    return out;
-}
-
 std::optional<Error> value_refusal(Quota quota, const QuotaEntry::OpData& op) {
     if (!std::isfinite(op.value) || op.value <= 0)
         return invalid("Quota " + op.key + " must be greater than 0");
@@ -95,12 +70,37 @@ kafka::Outcome<Records> alter_entity(const State& state, const QuotaEntity& enti
 
 }  // namespace
 
+kafka::Outcome<QuotaEntity> quota_entity_of(const std::vector<kafka::QuotaEntityPart>& parts) {
+    QuotaEntity out;
+    for (const auto& part : parts) {
+        auto* const name = part.entity_type == "user"        ? &out.user
+                           : part.entity_type == "client-id" ? &out.client_id
+                           : part.entity_type == "ip"        ? &out.ip
+                                                             : nullptr;
+        if (name == nullptr)
+            return invalid("Unhandled client quota entity type: " + part.entity_type);
+        if (*name) return invalid("Duplicate client quota entity type: " + part.entity_type);
+        if (part.entity_name && part.entity_name->empty())
+            return invalid("Empty " + part.entity_type + " not supported");
+        *name = part.entity_name.value_or("");
+    }
+    if (out == QuotaEntity{}) return invalid("Invalid empty client quota entity");
+    if (!out.ip) return out;
+    if (out.user || out.client_id)
+        return invalid("Quotas of an ip can't be of a user or a client-id, too");
+    if (out.ip->empty()) return out;
+    const auto address = address_of(*out.ip);
+    if (!address) return invalid(*out.ip + " is not a valid IP");
+    out.ip = address;
+    return out;
+}
+
 Decision<kafka::AlterClientQuotasResponse> alter_client_quotas(
     const State& state, const kafka::AlterClientQuotasRequest& request) {
     Decision<kafka::AlterClientQuotasResponse> d;
     std::set<QuotaEntity> seen;
     const auto alter = [&](const QuotaEntry& entry) -> std::optional<Error> {
-        const auto entity = entity_of(entry);
+        const auto entity = quota_entity_of(entry.entity);
         if (!entity) return entity.error();
         if (!seen.insert(*entity).second) return invalid("Duplicate client quota entity");
         auto records = alter_entity(state, *entity, entry.ops);

@@ -28,10 +28,18 @@ int8_t kind_of(const Update& update) {
 
 Error refused(std::string why) { return {ErrorCode::invalid_update_version, std::move(why)}; }
 
+bool has_or_had_links(const metadata::Image& image) {
+    for (const auto& [name, topic] : image.topics())
+        if (topic->copy) return true;
+    return !image.links().empty();
+}
+
 /// Why nodes that know no higher level of metadata.version than this could not take part in the
 /// cluster as it is; empty: they could.
 std::string needs_more_than(int16_t level, const State& state) {
     const auto at = " level " + std::to_string(level);
+    if (level < metadata::kLevelWithLinks && has_or_had_links(state.image))
+        return "there are links, or topics that links copied, which" + at + " can't record";
     if (level < metadata::kLevelWithSchemaRegistry) {
         if (state.image.registry_topic())
             return "the cluster has schemas, which" + at + " neither serves nor protects";

@@ -38,6 +38,13 @@ std::optional<Error> credential_refusal(const State&, const Upsertion& upsertion
     if (upsertion.iterations < identity::kMinIterations) return unacceptable("Too few iterations");
     if (upsertion.iterations > identity::kMaxIterations) return unacceptable("Too many iterations");
     if (upsertion.salt.empty()) return unacceptable("Salt must not be empty");
+    if (!upsertion.stored_key.empty() || !upsertion.server_key.empty()) {
+        const size_t size = identity::size_of(*metadata::scram_hash(upsertion.mechanism));
+        if (upsertion.stored_key.size() != size || upsertion.server_key.size() != size)
+            return unacceptable("Stored key and server key must have the size of the hash");
+        if (upsertion.salted_password.empty()) return std::nullopt;
+        return unacceptable("Either keys or a salted password may be given");
+    }
     if (upsertion.salted_password.empty()) return unacceptable("Salted password must not be empty");
     return std::nullopt;
 }
@@ -49,6 +56,13 @@ v1::Record record_of(const Deletion& deletion) {
 
 v1::Record record_of(const Upsertion& upsertion) {
     const auto hash = *metadata::scram_hash(upsertion.mechanism);
+    if (upsertion.salted_password.empty())
+        return metadata::scram_record(
+            upsertion.name, hash,
+            identity::ScramCredential{std::string(base::as_text(upsertion.salt)),
+                                      std::string(base::as_text(upsertion.stored_key)),
+                                      std::string(base::as_text(upsertion.server_key)),
+                                      upsertion.iterations});
     return metadata::scram_record(
         upsertion.name, hash,
         *identity::to_credential_of_salted(hash, base::as_text(upsertion.salted_password),

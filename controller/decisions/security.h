@@ -11,6 +11,8 @@
 #include "kafka/messages/alter_user_scram_credentials.h"
 #include "kafka/messages/create_acls.h"
 #include "kafka/messages/delete_acls.h"
+#include "security/rights/acl.h"
+#include "security/rights/quotas.h"
 
 /// Decisions on users, ACLs and quotas. Below metadata.version 4 they all fail with
 /// `unsupported_version`. A request with more than max_changes changes is rejected as a whole.
@@ -49,6 +51,10 @@ Decision<kafka::DeleteAclsResponse> delete_acls(const State&, const kafka::Delet
 /// for too many changes.
 Decision<kafka::AlterClientQuotasResponse> alter_client_quotas(
     const State&, const kafka::AlterClientQuotasRequest&);
+
+/// Does not validate the ACL.
+rights::Acl acl_to_create(const kafka::CreateAclsRequest::AclCreation&);
+kafka::Outcome<rights::QuotaEntity> quota_entity_of(const std::vector<kafka::QuotaEntityPart>&);
 
 /// The `unsupported_version` error for something that needs a higher metadata.version.
 kafka::Error needs_level(const std::string& subject, int16_t level);

@@ -12,6 +12,7 @@
 #include "controller/decisions/registry_topic.h"
 #include "metadata/drained.h"
 #include "metadata/features.h"
+#include "metadata/link.h"
 #include "metadata/records.h"
 
 namespace controller {
@@ -178,6 +179,18 @@ TopicResult failed(const std::string& name, const Error& error) {
     return r;
 }
 
+/// A link would at once begin to copy the topic again.
+std::optional<Error> copy_deletion_error(const metadata::Topic& topic) {
+    if (!topic.copy || !base::is_fetching(topic.copy->state) ||
+        std::ranges::any_of(topic.copied, [](const auto& p) { return p && p->failed(); }))
+        return std::nullopt;
+    const std::string& link = topic.copy->link;
+    return Error{ErrorCode::policy_violation,
+                 "link " + link + " is copying topic " + topic.name +
+                     ": first run `moldau link pause " + link + " --topic " + topic.name +
+                     "`, and exclude the topic unless it should be copied again"};
+}
+
 }  // namespace
 
 Decision<kafka::CreateTopicsResponse> create_topics(const State& state,
@@ -254,7 +267,8 @@ Decision<kafka::DeleteTopicsResponse> delete_topics(const State& state,
         else if (!topic) error = {ErrorCode::unknown_topic_id, "there is no topic of this id"};
         else if (count[topic->id] > 1)
             error = {ErrorCode::invalid_request, "duplicate topic in the request"};
-        else error = registry_change_error(*topic).value_or(Error());
+        else if (auto fixed = registry_change_error(*topic)) error = *std::move(fixed);
+        else error = copy_deletion_error(*topic).value_or(Error());
         if (!answered.emplace(w.name, w.topic_id).second) continue;
         auto& row = d.response.responses.emplace_back();
         row.name = w.name;
@@ -309,7 +323,8 @@ kafka::Outcome<Replicas> growth(const State& state, const GrownTopic& wanted,
 }  // namespace
 
 Decision<kafka::CreatePartitionsResponse> create_partitions(
-    const State& state, const kafka::CreatePartitionsRequest& request, uint64_t start) {
+    const State& state, const kafka::CreatePartitionsRequest& request, uint64_t start,
+    bool by_link) {
     Decision<kafka::CreatePartitionsResponse> d;
     const auto twice = doubled(request.topics);
     std::set<std::string> answered;
@@ -322,6 +337,8 @@ Decision<kafka::CreatePartitionsResponse> create_partitions(
         auto topic = state.image.topic(wanted.name);
         auto grown = twice.contains(wanted.name)
                          ? Error{ErrorCode::invalid_request, "duplicate topic in the request"}
+                     : topic && metadata::is_read_only_copy(*topic) && !by_link
+                         ? Error{ErrorCode::policy_violation, metadata::read_only_message(*topic)}
                          : growth(state, wanted, topic.get(), partitions_left, placement, start);
         if (!grown) {
             row.error_code = grown.error().code;

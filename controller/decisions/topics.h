@@ -20,13 +20,14 @@ Decision<kafka::CreateTopicsResponse> create_topics(const State&, const kafka::C
                                                     uint64_t start);
 
 /// By name (3 if unknown) or by id (100); 42 for neither, both, or twice; 73 if deletion is
-/// disabled.
+/// disabled; 44 if a link is copying it.
 Decision<kafka::DeleteTopicsResponse> delete_topics(const State&,
                                                     const kafka::DeleteTopicsRequest&);
 
-/// 3, 37 (not more than now), 38, 39, 42 (twice in the request), 44.
+/// 3, 37 (not more than now), 38, 39, 42 (twice in the request), 44 (too many partitions, or a
+/// read-only copy unless `by_link`).
 Decision<kafka::CreatePartitionsResponse> create_partitions(const State&,
                                                             const kafka::CreatePartitionsRequest&,
-                                                            uint64_t start);
+                                                            uint64_t start, bool by_link = false);
 
 }  // namespace controller

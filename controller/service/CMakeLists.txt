@@ -1,8 +1,9 @@
 moldau_library(controller
     COLD
         access_events.cc any_request.cc authorization.cc balancing.cc core.cc decide.cc denial.cc events.cc quorum.cc
-        service.cc voters.cc
-    DEPS base proto io kafka metadata store balancer decisions quorum absl::random_random spdlog::spdlog)
+        link_events.cc service.cc voters.cc
+    DEPS base proto io kafka metadata store balancer decisions link_decisions quorum
+        absl::random_random spdlog::spdlog)
 
 moldau_test(controller_service_test
     SOURCES access_events_test.cc denial_test.cc events_test.cc service_test.cc voters_test.cc

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "controller/decisions/decision.h"
+#include "controller/decisions/link_progress.h"
 #include "controller/decisions/liveness.h"
 #include "controller/decisions/mutation_quotas.h"
 #include "controller/service/balancing.h"
@@ -42,6 +43,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     const metadata::ImagePtr& head() const { return head_; }
     /// While active.
     Balancing& balancing();
+    LinkProgress& link_progress() { return link_progress_; }
     /// The index that the next entry gets.
     int64_t next_index() const { return quorum_->raft().log().last() + 1; }
     base::Uuid draw_uuid();
@@ -138,6 +140,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     Sessions sessions_;
     MutationQuotas mutation_quotas_;
     Voters voters_;
+    LinkProgress link_progress_;
     std::shared_ptr<Balancing> balancing_;  // null: not active, or not needed yet
     std::unique_ptr<io::Timer> timer_;
     base::InstantMs rebalanced_at_ = 0;

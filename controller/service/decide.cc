@@ -6,6 +6,7 @@
 #include "controller/decisions/configs.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/features.h"
+#include "controller/decisions/links.h"
 #include "controller/decisions/log_reports.h"
 #include "controller/decisions/partitions.h"
 #include "controller/decisions/reassignments.h"
@@ -146,6 +147,34 @@ Decided<kafka::ReportLoadResponse> decide(Service::Core& core,
         return {{.unconfirmed = true}, controller::refused(request, *error)};
     core.balancing().report(request);
     return {{.records = set_cordoned(core.state(), id, request.cordoned), .unconfirmed = true}, {}};
+}
+
+Decided<kafka::AlterLinkResponse> decide(Service::Core& core,
+                                         const kafka::AlterLinkRequest& request) {
+    return decided(alter_link(core.state(), request, core.draw_uuid(), core.wall_clock()));
+}
+
+Decided<kafka::DescribeLinksResponse> decide(Service::Core& core,
+                                             const kafka::DescribeLinksRequest& request) {
+    return {{}, core.link_progress().describe(core.state().image, request, core.now())};
+}
+
+Decided<kafka::ReportCopiesResponse> decide(Service::Core& core,
+                                            const kafka::ReportCopiesRequest& request) {
+    auto out = decided(report_copies(core.state(), request, core.wall_clock()));
+    if (out.response.error_code == ErrorCode::none)
+        core.link_progress().report(core.state().image, request, core.now());
+    out.unconfirmed = request.events.empty();
+    return out;
+}
+
+Decided<kafka::SyncLinkResponse> decide(Service::Core& core,
+                                        const kafka::SyncLinkRequest& request) {
+    std::vector<base::TopicId> ids(request.topics.size());
+    for (auto& id : ids) id = core.draw_uuid();
+    core.link_progress().report(core.state().image, request, core.now());
+    return decided(sync_link(core.state(), request, ids, core.wall_clock()),
+                   "requested by link " + request.name);
 }
 
 Decided<kafka::AlterUserScramCredentialsResponse> decide(

@@ -2,6 +2,7 @@
 
 #include "base/broker_list.h"
 #include "controller/decisions/broker_ids.h"
+#include "controller/service/link_events.h"
 #include "metadata/broker_flags.h"
 #include "metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
@@ -197,6 +198,7 @@ Events events_of(const metadata::Delta& delta, const metadata::Image& after,
     for (const auto& [id, topic] : delta.removed_topics())
         out.push_back({Event::info, fmt::format("[{}] topic deleted, ID {}{}", topic->name,
                                                 id.to_string(), suffix)});
+    add_link_events(delta, after, cause, out);
     return out;
 }
 

@@ -38,8 +38,8 @@ struct SyncLinkRequest {
         source_deleted,  // fails all partitions of a topic that is copying or draining
     };
 
-    /// Ignored if the state epoch is stale, or the request also lists the topic in `topics`.
-    /// `drained` is also ignored if a partition has failed, or `partitions` is not their number.
+    /// Applies after `topics`, and is ignored if the state epoch is stale. If a `drained` is stale,
+    /// has a failed partition or the wrong number of partitions, none of them applies.
     struct Transition {
         base::Uuid topic_id;
         int32_t state_epoch = 0;

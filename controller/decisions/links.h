@@ -1,0 +1,43 @@
+#pragma once
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/time.h"
+#include "controller/decisions/decision.h"
+#include "kafka/messages/alter_link.h"
+#include "kafka/messages/report_copies.h"
+#include "kafka/messages/sync_link.h"
+#include "metadata/link.h"
+
+/// Decisions on cluster links and their topics. The requests' headers describe what each does.
+/// `now` is the wall clock, which is only recorded. See decision 42.
+namespace controller {
+
+inline constexpr size_t max_links = 100;
+
+kafka::Error no_such_link(std::string_view name);
+
+/// `id`: a fresh id, in case a link is created.
+Decision<kafka::AlterLinkResponse> alter_link(const State&, const kafka::AlterLinkRequest&,
+                                              const base::Uuid& id, base::TimestampMs now);
+
+/// The options that the link has after the request, or `invalid_config`. `link`: null for a new
+/// one. Does not check the client properties.
+kafka::Outcome<config::Configs> link_options_after(const metadata::Link* link,
+                                                   const kafka::AlterLinkRequest&);
+
+/// Records the events; ignores the progress.
+Decision<kafka::ReportCopiesResponse> report_copies(const State&, const kafka::ReportCopiesRequest&,
+                                                    base::TimestampMs now);
+
+/// Ignores the progress. `ids` has a fresh topic id for each topic of the request.
+Decision<kafka::SyncLinkResponse> sync_link(const State&, const kafka::SyncLinkRequest&,
+                                            std::span<const base::TopicId> ids,
+                                            base::TimestampMs now);
+
+}  // namespace controller
