@@ -1,12 +1,19 @@
 """./dev docs: runs, in order, the commands of the user pages and of the runbooks that need only one machine."""
 
+import shlex
+
 import pytest
 
 from tests.cluster.docs.pages import ORDERS, cluster, given, run, steps_of, waiting_for
+from tests.harness.apache_kafka import install_kafka
 from tests.harness.paths import ROOT
+from tests.support.link import KAFKA_SETTINGS, SourceKafka
 
 WITH_ACLS = cluster("--set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                     "--set super.users=User:ANONYMOUS")
+# A second cluster for links to copy.
+FILL_SOURCE = [*given("export MOLDAU_BROKERS=localhost:9192"), *ORDERS, *given("unset MOLDAU_BROKERS")]
+SOURCE = [*cluster("--brokers 1", "--dir source", "--port 9192"), *FILL_SOURCE]
 # Each page, with the set-up that it assumes.
 PAGES = {
     "local-cluster": [],
@@ -18,10 +25,12 @@ PAGES = {
     "console": [*cluster(), *ORDERS],
     "monitoring": [*cluster(), *ORDERS],
     "lab": [*cluster(), *ORDERS],
+    "links": [*cluster(), *SOURCE],
     "runbooks/alerts": cluster(),
     "runbooks/authority": given("moldau certificate make moldau-node --dir old --host moldau-0"),
     "runbooks/compaction": cluster(),
     "runbooks/debugging": [*cluster(), *ORDERS],
+    "runbooks/disaster": [*cluster(), *SOURCE],
     "runbooks/disks": [*cluster(), *ORDERS],
     "runbooks/partitions": [*cluster("--brokers 5", "--set balancer.enable=false"), *ORDERS],
     "runbooks/restart": [*cluster(), *ORDERS],
@@ -56,6 +65,15 @@ PROGRAM"""
 @pytest.mark.parametrize("page", PAGES)
 def test_page(tmp_path, page):
     run([*PAGES[page], *steps_of(f"docs/{page}.md")], tmp_path)
+
+
+def test_moving_from_kafka(tmp_path):
+    kafka = SourceKafka(install_kafka(), tmp_path / "kafka", 9192, ids=[0])
+    kafka.make(KAFKA_SETTINGS)
+    steps = [step._replace(text=step.text.replace("kafka-0:9092", kafka.addresses()))
+             for step in steps_of("docs/runbooks/from-kafka.md")]
+    run([*given(f"{shlex.join(kafka.command(0))}  # until Ctrl-C"), *cluster(),
+         *waiting_for(f"moldau topic list -b {kafka.addresses()}"), *FILL_SOURCE, *steps], tmp_path)
 
 
 def test_all_examples_after_the_readme(tmp_path):
