@@ -16,6 +16,7 @@ moldau_library(broker
         handlers/offset_for_leader_epoch.cc handlers/offsets.cc handlers/produce.cc handlers/producer_ids.cc
         handlers/write_txn_markers.cc
         handlers/share_acknowledge.cc handlers/share_fetch.cc handlers/share_requests.cc
+        link/fetcher.cc
         metrics/changes.cc metrics/figures.cc metrics/observed.cc
         network/audited.cc network/connection.cc network/connection_counts.cc network/connection_limits.cc
         network/connections.cc network/dispatch.cc network/kafka_client.cc network/new_topics.cc network/route.cc
@@ -55,6 +56,7 @@ moldau_library(broker
         handlers/share_groups.cc handlers/share_state_calls.cc
         handlers/share_state.cc
         handlers/security.cc handlers/transactions.cc
+        link/copier.cc link/copier_reports.cc link/links.cc link/source.cc metrics/of_links.cc
         membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
         membership/link_faults.cc membership/node_security.cc membership/registration.cc membership/session.cc
@@ -75,8 +77,7 @@ moldau_library(broker
         settings.cc
     APART ${console_files}
     DEPS
-        kafka_client
-        schema_remote
+        kafka_client links schema_remote
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
         share_leader registry_api registry_core
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map

@@ -89,6 +89,7 @@ ShardFiguresPtr look_at(const Services& services, const Local& local) {
                         .refused_ids = transactions.refused_ids,
                         .used = transactions.used};
     out.shares = services.share_leaders->stats(local.shard, ShardFigures::most_positions);
+    if (local.link_figures) out.links = local.link_figures();
     out.cpu_seconds = io::thread_cpu_seconds();
     out.longest_turn = io::longest_turn();
     return figures;

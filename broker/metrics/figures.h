@@ -14,6 +14,7 @@
 #include "base/histogram.h"
 #include "base/ids.h"
 #include "broker/shard/counters.h"
+#include "broker/shard/link_figures.h"
 #include "io/turns.h"
 #include "kafka/messages/balance.h"
 #include "share/leader/stats.h"
@@ -84,6 +85,7 @@ struct ShardFigures {
     std::array<uint64_t, 3> rebalances = {};  // completed ones, indexed by groups::GroupType
     TransactionFigures transactions;
     share::LeaderStats shares;
+    LinkFiguresByName links;
 };
 
 /// Of this node's part in the controllers' quorum.

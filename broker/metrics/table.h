@@ -45,6 +45,7 @@ Section of_groups();
 Section of_share_groups();
 Section of_transactions();
 Section of_registry();
+Section of_links();
 Section of_controllers();
 Section of_balancer();
 Section of_process();

@@ -175,6 +175,7 @@ base::Status Node::Parts::open_broker() {
             awaited = awaited || broker->in_controlled_shutdown;
         registration->caught_up_to(index, awaited);
         locals.front()->shard.post([this] { registry_log->on_image(); });
+        cluster_links->on_image();
     });
     services = std::make_unique<Services>(Services{settings, *shards, *partitions, *groups,
                                                    *transactions, *transaction_links, *link,
@@ -182,6 +183,7 @@ base::Status Node::Parts::open_broker() {
                                                    *forwarder, *share_state, share_state.get()});
     open_registry();
     open_share_leaders();
+    cluster_links = std::make_unique<linking::Links>(*services, locals);
     monitor->watch(*services, locals);
     connections = std::make_unique<Connections>(*services, locals);
     lost_leaders = std::make_unique<LostLeaders>(

@@ -7,6 +7,7 @@
 
 #include "broker/access/access.h"
 #include "broker/handlers/producer_ids.h"
+#include "broker/link/links.h"
 #include "broker/membership/cluster_member.h"
 #include "broker/membership/controller_link.h"
 #include "broker/membership/directories.h"
@@ -126,6 +127,7 @@ class Node::Parts {
     std::unique_ptr<schemas::Service> registry;
     std::unique_ptr<SchemaValidator> schema_validator;
     std::unique_ptr<schemas::Listener> registry_listener;  // null: none is configured
+    std::unique_ptr<linking::Links> cluster_links;
     std::unique_ptr<Connections> connections;
     std::unique_ptr<KafkaClient> console_client;
     std::unique_ptr<LostLeaders> lost_leaders;

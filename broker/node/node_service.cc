@@ -189,6 +189,7 @@ base::Status Node::Parts::stop_broker() {
     if (others && settings.differences.applies(config::Difference::close_before_shutdown))
         connections->send_away();
     listeners.clear();
+    cluster_links->stop();
     schema_validator->stop(*shards);
     transaction_links->stop();
     share_state->stop();

@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <memory>
 #include <set>
 #include <string>
@@ -11,6 +12,7 @@
 #include "broker/shard/decision_cache.h"
 #include "broker/shard/departures.h"
 #include "broker/shard/fetch_session.h"
+#include "broker/shard/link_figures.h"
 #include "broker/shard/log_limiter.h"
 #include "broker/shard/topic_rules.h"
 #include "broker/shard/topic_waits.h"
@@ -63,6 +65,7 @@ struct Local {
     FetchSessions fetch_sessions;
     absl::BitGen random;
     metrics::Counters counters;
+    std::function<LinkFiguresByName()> link_figures;  // unset until the links are open
     std::shared_ptr<audit::Trail> audit;  // shared by all shards; null: audit.enable is off
     uint64_t dropped_connections = 0;     // connections dropped for bad input
     /// Keyed by the kind of warning, so that a flood of connections can't fill the log.
