@@ -8,7 +8,6 @@ namespace links {
 
 namespace {
 
-constexpr kafka::Version first_version_with_epochs = 12;
 constexpr kafka::Version last_version_with_names = 12;
 
 void add_to_request(const FetchSession::Wanted& wanted, kafka::FetchRequest& request) {
@@ -97,8 +96,7 @@ FetchSession::Entry* FetchSession::find(const kafka::FetchResponse::FetchableTop
     return entry != entries_.end() && entry->id == id ? &*entry : nullptr;
 }
 
-std::vector<std::optional<Fetched>> FetchSession::receive(const kafka::FetchResponse& response,
-                                                          kafka::Version version) {
+std::vector<std::optional<Fetched>> FetchSession::receive(const kafka::FetchResponse& response) {
     using kafka::ErrorCode;
     std::vector<std::optional<Fetched>> results(entries_.size());
     const bool was_incremental = epoch_ != 0;
@@ -131,9 +129,7 @@ std::vector<std::optional<Fetched>> FetchSession::receive(const kafka::FetchResp
                 result =
                     Fetched{ErrorCode::none, entries_[i].high_watermark, entries_[i].log_start};
         }
-        if (!result) continue;
-        result->empty_response = empty;
-        result->checks_epochs = version >= first_version_with_epochs;
+        if (result) result->empty_response = empty;
     }
     return results;
 }

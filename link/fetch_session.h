@@ -32,7 +32,6 @@ struct Fetched {
     base::View records = {};
     /// No partition got records, so no size limit withheld this one's.
     bool empty_response = false;
-    bool checks_epochs = false;  // the request's version has last_fetched_epoch
 };
 
 /// The client's side of a fetch session (KIP-227) with one broker: requests name only the
@@ -58,7 +57,7 @@ class FetchSession {
     kafka::Versions versions() const;
     /// Returns a result for each wanted partition; nullopt where the response says nothing. They
     /// refer to its records. An error of the whole response becomes that of each partition.
-    std::vector<std::optional<Fetched>> receive(const kafka::FetchResponse&, kafka::Version);
+    std::vector<std::optional<Fetched>> receive(const kafka::FetchResponse&);
     /// Makes the next request a complete one. Call it if a request got no response.
     void reset() { epoch_ = 0; }
 

@@ -25,7 +25,7 @@ class LinkFetchSession : public testing::Test {
     /// The high watermark of each result; -9 without one.
     std::vector<base::Offset> ends(const kafka::FetchResponse& from) {
         std::vector<base::Offset> out;
-        for (const auto& result : session_.receive(from, 13))
+        for (const auto& result : session_.receive(from))
             out.push_back(result ? result->high_watermark : -9);
         return out;
     }
@@ -65,11 +65,11 @@ TEST_F(LinkFetchSession, AThrottledResponseSaysNothingAboutOmittedPartitions) {
 TEST_F(LinkFetchSession, StartsOverAfterAnEvictionAndReportsAnErrorOfACompleteRequest) {
     open();
     request({want(0, 5)});
-    EXPECT_FALSE(session_.receive({.error_code = ErrorCode::fetch_session_id_not_found}, 13).at(0));
+    EXPECT_FALSE(session_.receive({.error_code = ErrorCode::fetch_session_id_not_found}).at(0));
     const auto again = request({want(0, 5)});
     EXPECT_EQ(again.session_epoch, 0);
     EXPECT_EQ(again.topics.size(), 1U);
-    const auto results = session_.receive({.error_code = ErrorCode::unknown_server_error}, 13);
+    const auto results = session_.receive({.error_code = ErrorCode::unknown_server_error});
     EXPECT_EQ(results.at(0).value_or(Fetched{}).error, ErrorCode::unknown_server_error);
 }
 
@@ -86,20 +86,19 @@ TEST_F(LinkFetchSession, UsesNamesIfTheSourceHasNoTopicIds) {
     theirs_ = {};
     EXPECT_EQ(request({want(0, 5)}).session_epoch, 0);
     EXPECT_EQ(session_.versions().to, 12);
-    const auto results = session_.receive({.responses = {{"orders", {}, {row(0, 8)}}}}, 10);
+    const auto results = session_.receive({.responses = {{"orders", {}, {row(0, 8)}}}});
     EXPECT_EQ(results.at(0).value_or(Fetched{}).high_watermark, 8);
-    EXPECT_FALSE(results.at(0).value_or(Fetched{}).checks_epochs);
 }
 
 TEST_F(LinkFetchSession, AResponseIsEmptyOnlyIfNoPartitionHasRecords) {
     open();
     request({want(0, 5), want(1, 6)});
-    EXPECT_TRUE(session_.receive(response({}), 13).at(0).value_or(Fetched{}).empty_response);
+    EXPECT_TRUE(session_.receive(response({})).at(0).value_or(Fetched{}).empty_response);
     request({want(0, 5), want(1, 6)});
     const base::Bytes bytes(70);
     auto full = row(1, 9);
     full.records = kafka::Records(bytes);
-    const auto results = session_.receive(response({full}), 13);
+    const auto results = session_.receive(response({full}));
     EXPECT_FALSE(results.at(0).value_or(Fetched{.empty_response = true}).empty_response);
 }
 

@@ -46,9 +46,11 @@ PartitionCopy::Need PartitionCopy::need(const CopyLog& log, base::InstantMs now)
 
 FetchFrom PartitionCopy::fetch_from(const CopyLog& log) const {
     const auto position = log.position();
-    const base::Offset min_offset = std::max(min_fetch_offset_, first_offset_.value_or(0));
-    if (position.offset < min_offset) return {min_offset, leader_.epoch};
-    return {position.offset, leader_.epoch, position.source_epoch};
+    const base::Offset offset =
+        std::max({position.offset, min_fetch_offset_, first_offset_.value_or(0)});
+    if (offset > log.end()) return {offset, leader_.epoch};
+    const bool rechecks = position.source_epoch < 0 && before_recheck_.offset == log.end();
+    return {offset, leader_.epoch, (rechecks ? before_recheck_ : position).source_epoch};
 }
 
 void PartitionCopy::on_leader(const SourceLeader& leader, CopyLog& log, base::InstantMs now) {
@@ -68,8 +70,10 @@ void PartitionCopy::on_leader(const SourceLeader& leader, CopyLog& log, base::In
     if (leader.error != ErrorCode::none) return on_error(source_error_text(leader.error), now);
     if (leader.broker.value < 0) return on_error("the source's partition has no leader", now);
     leader_ = leader;
-    // The source may have been truncated meanwhile.
-    if (!checks_epochs_ || log.position().source_epoch < 0) log.recheck();
+    // The source may have lost records meanwhile. Its epochs don't show that before Kafka 2.7, or
+    // after a restore from a backup, and the last batch doesn't once it is compacted.
+    if (log.position().source_epoch >= 0) before_recheck_ = log.position();
+    log.recheck();
 }
 
 void PartitionCopy::on_offsets(const SourceOffsets& source, CopyLog& log, base::InstantMs now) {
@@ -95,6 +99,7 @@ void PartitionCopy::on_offsets(const SourceOffsets& source, CopyLog& log, base::
         min_fetch_offset_ = source.start;
     } else {
         // Kafka also responds so to an epoch that it doesn't know.
+        before_recheck_ = {};
         log.recheck();
         on_error("the source rejected the position of the copy", now);
     }
@@ -106,7 +111,6 @@ uint64_t PartitionCopy::on_fetched(const Fetched& fetched, CopyLog& log, base::I
         on_fetch_error(fetched.error, now);
         return 0;
     }
-    checks_epochs_ = fetched.checks_epochs;
     if (fetched.diverges_at) {
         const base::Offset at = std::min(*fetched.diverges_at, log.end());
         failure_ = {base::CopyFailure::diverged, at,

@@ -121,7 +121,7 @@ class PartitionCopy {
     CopyRules rules_;
     SourceLeader leader_;
     bool needs_offsets_ = false;
-    bool checks_epochs_ = false;  // the source does, by its last response
+    storage::CopyPosition before_recheck_;
     bool fetched_once_ = false;
     std::optional<base::Offset> first_offset_;  // where an empty log begins
     base::Offset min_fetch_offset_ = 0;         // the source has nothing below it

@@ -57,9 +57,8 @@ class LinkPartitionCopy : public testing::Test {
     }
     Need need() const { return copy_.need(log_, now_); }
     base::Offset offset() const { return copy_.fetch_from(log_).offset; }
-    void respond(Fetched fetched) {
+    void respond(const Fetched& fetched) {
         ASSERT_EQ(need(), Need::records);
-        fetched.checks_epochs = checks_epochs_;
         copy_.on_fetched(fetched, log_, now_, now_);
     }
     void records_up_to(base::Offset end, base::Offset source_end, base::Offset source_start = 0) {
@@ -81,7 +80,6 @@ class LinkPartitionCopy : public testing::Test {
 
     const base::TopicId topic_id_ = base::Uuid::from_random(1, 2);
     const base::Bytes bytes_ = base::Bytes(10);
-    bool checks_epochs_ = true;
     base::InstantMs now_ = 1000;
     FakeCopyLog log_;
     PartitionCopy copy_;
@@ -193,18 +191,21 @@ TEST_F(LinkPartitionCopy, StaleMetadataIsRetriedButADeletedOrReplacedTopicStopsI
     }
 }
 
-TEST_F(LinkPartitionCopy, AfterAnErrorOnlyASourceWithoutEpochsIsCompared) {
+TEST_F(LinkPartitionCopy, AfterAnErrorBothTheEpochAndTheLastBatchAreChecked) {
     begin();
-    for (const bool checks : {true, false}) {
-        checks_epochs_ = checks;
-        records_up_to(10, 10);
+    records_up_to(10, 10);
+    for (int i = 0; i < 2; ++i) {
         respond({ErrorCode::not_leader_or_follower});
         EXPECT_NE(copy_.progress(log_, now_).error, "");
         EXPECT_EQ(need(), Need::nothing);
-        now_ += 50;
+        now_ += 1000;
         find_leader();
-        EXPECT_EQ(offset(), checks ? 10 : 9);
+        EXPECT_EQ(copy_.fetch_from(log_), (FetchFrom{9, 5, 4}));
     }
+    out_of_range(0, 10);  // the source doesn't know that epoch
+    now_ += 1000;
+    find_leader();
+    EXPECT_EQ(copy_.fetch_from(log_), (FetchFrom{9, 5, -1}));
 }
 
 TEST_F(LinkPartitionCopy, OnlyTheTailOfACompactedTopicIsSkippedAndOnlyAfterEmptyResponses) {

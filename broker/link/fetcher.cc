@@ -112,7 +112,7 @@ void Fetcher::send(Request request, links::FetchSession& session, int32_t max_wa
 
 void Fetcher::receive(const Request& request, links::FetchSession& session,
                       const kafka_client::Reply<kafka::FetchResponse>& reply) {
-    const auto results = session.receive(reply.response, reply.body.version);
+    const auto results = session.receive(reply.response);
     const base::InstantMs now = deps_.shard.now();
     const base::TimestampMs wall = io::wall_clock();
     int64_t received_bytes = 0;

@@ -60,6 +60,12 @@ def running_moldau(folder: pathlib.Path, *settings: str, brokers: int = 1) -> It
         yield cluster
 
 
+def create_link(cluster: Cluster, link: str, source: str, topics: str, *arguments: object) -> None:
+    """A link that syncs often. It copies only the groups whose names begin like its topics."""
+    cluster("link", "create", link, "--source", source, "--topic", topics, "--group", f"{topics}*",
+            "--set", "sync.interval.ms=200", *arguments)
+
+
 def link_status(cluster: Cluster, link: str, to: int = 0) -> Any:
     return cluster("link", "status", link, "-o", "json", to=to).json
 

@@ -1,0 +1,127 @@
+"""How the leaders of a copy react to their source, which is a Moldau broker here."""
+
+import pathlib
+import shutil
+import time
+from typing import Any
+
+from tests.harness.local import Cluster
+from tests.harness.waiting import wait_until
+from tests.support import calls
+from tests.support.batches import batch
+from tests.support.link import (
+    create_link,
+    log_start,
+    partition_status,
+    running_moldau,
+    stored_batches,
+    wait_for_end,
+)
+from tests.support.web import Metrics
+
+
+def numbers(first: int, end: int) -> list[str]:
+    return [str(number) for number in range(first, end)]
+
+
+def wait_for_failure(cluster: Cluster, link: str, topic: str) -> Any:
+    wait_until(lambda: partition_status(cluster, link, topic).get("failure"), f"{topic}-0 fails")
+    return partition_status(cluster, link, topic)
+
+
+def test_missed_records_stop_a_partition_until_skipping_is_allowed(source: Cluster, destination: Cluster) -> None:
+    source("topic", "create", "short", "-p", 1)
+    source.produce("short", numbers(0, 10))
+    create_link(destination, "short", source.address(), "short", "--set", "follow.log.start=false")
+    wait_for_end(destination, "short", "short", 10)
+    destination("link", "pause", "short")
+    source.produce("short", numbers(10, 25))
+    source.produce("short", numbers(25, 30))
+    source("topic", "trim", "short", "--to", 25, "--yes")
+    destination("link", "resume", "short")
+    status = wait_for_failure(destination, "short", "short")
+    assert (status["failure"], status["failure_offset"]) == ("records_missed", 10)
+    wait_until(lambda: Metrics(destination)("moldau_link_failed_partitions", link="short") == 1, "the metric")
+
+    destination("link", "alter", "short", "--set", "skip.missed.records=true")
+    destination("link", "resume", "short")
+    wait_for_end(destination, "short", "short", 30)
+    assert destination.consume("short") == numbers(0, 10) + numbers(25, 30)
+    wait_until(lambda: Metrics(destination)("moldau_link_missed_records_total", link="short") == 15, "the metric")
+
+
+def test_a_copy_starts_at_a_time(source: Cluster, destination: Cluster) -> None:
+    source("topic", "create", "timed", "-p", 2)
+    now = int(time.time() * 1000)
+    with source.connect() as connection:
+        for partition, age in ((0, 9000), (0, 3000), (1, 9000)):
+            assert calls.produce(connection, "timed", batch(b"a", b"b", timestamp=now - age), partition)[0] == 0
+    create_link(destination, "timed", source.address(), "timed", "--from", f"@{now - 5000}")
+    wait_for_end(destination, "timed", "timed", 4)
+    wait_for_end(destination, "timed", "timed", 2, partition=1)
+    with destination.connect() as connection:
+        wait_until(lambda: [log_start(connection, "timed", p) for p in (0, 1)] == [2, 2], "both start at that time")
+
+
+def test_the_rate_limit_holds_back_a_copy_until_it_is_removed(source: Cluster, destination: Cluster) -> None:
+    source("topic", "create", "slow", "-p", 1)
+    with source.connect() as connection:
+        for _ in range(5):
+            assert calls.produce(connection, "slow", batch(b"x" * 10_000))[0] == 0
+    create_link(destination, "slow", source.address(), "slow", "--set", "max.bytes.per.second=1")
+    wait_for_end(destination, "slow", "slow", 1)  # a batch is never split
+    wait_until(lambda: Metrics(destination)("moldau_link_lag_records", link="slow") == 4, "the metric")
+    assert partition_status(destination, "slow", "slow")["lag_ms"] > 0
+    destination("link", "alter", "slow", "--delete", "max.bytes.per.second")
+    wait_for_end(destination, "slow", "slow", 5)
+
+
+def test_a_source_that_lost_records_or_is_another_cluster_is_not_copied(destination: Cluster,
+                                                                        tmp_path: pathlib.Path) -> None:
+    folder, backup = tmp_path / "source", tmp_path / "backup"
+    with running_moldau(folder) as source:
+        source("topic", "create", "lossy", "lossy-not", "-p", 1)
+        source.produce("lossy", numbers(0, 5))
+        source.local("stop")
+        shutil.copytree(folder, backup)
+        source.start()
+        source.produce("lossy", numbers(5, 10))
+        create_link(destination, "lossy", source.address(), "lossy*")
+        wait_for_end(destination, "lossy", "lossy", 10)
+        source.local("stop")
+
+        shutil.rmtree(folder)
+        source.start()
+        source("topic", "create", "lossy", "-p", 1)
+        source.produce("lossy", numbers(100, 120))
+        wait_until(lambda: "cluster" in (partition_status(destination, "lossy", "lossy")["error"] or ""),
+                   "the status names the other cluster")
+        destination("link", "pause", "lossy")
+        source.local("stop")
+
+        # The restored source has other records at the same offsets, in the same leader epoch.
+        shutil.rmtree(folder)
+        backup.rename(folder)
+        source.start()
+        source.produce("lossy", numbers(200, 210))
+        source.produce("lossy-not", numbers(0, 3))
+        destination("link", "resume", "lossy")
+        assert wait_for_failure(destination, "lossy", "lossy")["failure"] == "diverged"
+        wait_for_end(destination, "lossy", "lossy-not", 3)
+        assert destination.consume("lossy") == numbers(0, 10)
+
+
+def test_a_new_leader_continues_the_copy(source: Cluster, tmp_path: pathlib.Path) -> None:
+    source("topic", "create", "moving", "-p", 3)
+    with running_moldau(tmp_path / "three", brokers=3) as three, source.connect() as connection:
+        create_link(three, "moving", source.address(), "moving", "--wait")
+        for number in range(200):
+            if number == 100:
+                three.local("kill", 2)
+            for partition in range(3):
+                assert calls.produce(connection, "moving", batch(b"%d" % number), partition)[0] == 0
+        for partition in range(3):
+            wait_for_end(three, "moving", "moving", 200, partition)
+            leader = partition_status(three, "moving", "moving", partition)["leader"]
+            assert stored_batches(three.port + leader, "moving", partition) == stored_batches(
+                source.port, "moving", partition)
