@@ -21,6 +21,9 @@ constexpr std::chrono::microseconds max_time_without_poll{200};
 /// The memory of a longer queue is released after the burst.
 constexpr size_t max_retained_tasks = 4096;
 
+/// Longer delays would overflow the clock.
+constexpr std::chrono::milliseconds max_timer_delay = std::chrono::years(100);
+
 constexpr uint32_t failure_events = EPOLLERR | EPOLLHUP;
 constexpr uint32_t exceptional_events = failure_events | EPOLLRDHUP | EPOLLPRI;
 
@@ -52,10 +55,15 @@ class EventLoop::Alarm final : public Timer {
     decltype(alarms_)::iterator place_;
 };
 
-EventLoop::EventLoop()
-    : epoll_(::epoll_create1(EPOLL_CLOEXEC)),
-      wake_up_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
-      timer_(::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK)) {
+EventLoop::Descriptors::Descriptors()
+    : epoll(::epoll_create1(EPOLL_CLOEXEC)),
+      wake_up(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+      timer(::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK)) {}
+
+EventLoop::EventLoop(Descriptors descriptors)
+    : epoll_(std::move(descriptors.epoll)),
+      wake_up_(std::move(descriptors.wake_up)),
+      timer_(std::move(descriptors.timer)) {
     CHECK(epoll_.is_open() && wake_up_.is_open() && timer_.is_open())
         << errno_status(errno, "creating an event loop");
     // Edge-triggered, so that neither has to be read.
@@ -92,16 +100,30 @@ std::unique_ptr<Timer> EventLoop::at(Clock::time_point deadline, Task task) {
     return std::make_unique<Alarm>(*this, deadline, std::move(task));
 }
 
+std::unique_ptr<Timer> EventLoop::after(std::chrono::milliseconds delay, Task task) {
+    return at(Clock::now() + std::clamp(delay, {}, max_timer_delay), std::move(task));
+}
+
 void EventLoop::run() {
     current_loop = this;
-    while (!stopped_) {
-        ready_ = poll();
-        turns_.resume();
-        for (epoll_event& event : ready_) dispatch(event);
-        ready_ = {};
-        run_posted();
-    }
+    while (!stopped_) run_once();
     current_loop = nullptr;
+}
+
+void EventLoop::run_until(base::Function<bool()> is_done) {
+    const EventLoop* const outer = std::exchange(current_loop, this);
+    stopped_ = false;
+    while (!is_done()) run_once();
+    stopped_ = true;
+    current_loop = outer;
+}
+
+void EventLoop::run_once() {
+    ready_ = poll();
+    turns_.resume();
+    for (epoll_event& event : ready_) dispatch(event);
+    ready_ = {};
+    run_posted();
 }
 
 /// Blocks unless a task is posted.

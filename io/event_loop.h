@@ -29,13 +29,28 @@ class EventLoop {
     using Clock = std::chrono::steady_clock;
     using Task = base::Function<void()>;
 
-    EventLoop();
+    /// The descriptors that a loop needs.
+    struct Descriptors {
+        Descriptors();
+        /// If not, errno has the reason.
+        bool are_open() const { return epoll.is_open() && wake_up.is_open() && timer.is_open(); }
+
+        Descriptor epoll;
+        Descriptor wake_up;
+        Descriptor timer;
+    };
+
+    EventLoop() : EventLoop(Descriptors()) {}
+    /// Requires are_open().
+    explicit EventLoop(Descriptors);
     ~EventLoop();
 
     /// Runs on the calling thread until a task calls stop().
     void run();
     void stop() { stopped_ = true; }
-    /// Whether the caller is inside run().
+    /// Runs on the calling thread until `is_done` holds. Until the next call, the loop is stopped.
+    void run_until(base::Function<bool()> is_done);
+    /// Whether the caller is inside run() or run_until().
     bool here() const;
 
     /// From any thread. Tasks run in the order of their posts, and after the callbacks of all
@@ -43,6 +58,7 @@ class EventLoop {
     void post(Task);
     /// Runs the task at the deadline, unless the timer is destroyed first. On the loop's thread.
     [[nodiscard]] std::unique_ptr<Timer> at(Clock::time_point deadline, Task);
+    [[nodiscard]] std::unique_ptr<Timer> after(std::chrono::milliseconds delay, Task);
 
     /// Destroys the tasks and callbacks that have not run. Not while run() does.
     void abandon();
@@ -51,6 +67,7 @@ class EventLoop {
     friend class Watch;
     class Alarm;
 
+    void run_once();
     std::span<epoll_event> poll();
     void arm_timer(Clock::time_point deadline);
     void dispatch(epoll_event&);

@@ -3,7 +3,6 @@
 #include <pthread.h>
 #include <sys/resource.h>
 
-#include <algorithm>
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <csignal>
@@ -23,9 +22,6 @@ namespace {
 namespace asio = boost::asio;
 
 thread_local const Shard* current_shard = nullptr;
-
-/// Longer delays would overflow the clock.
-constexpr std::chrono::milliseconds max_timer_delay = std::chrono::years(100);
 
 /// Blocks all signals while it lives, for threads made meanwhile to inherit: signals are for the
 /// main thread, and a SIGPIPE of sendfile must not end the process.
@@ -60,8 +56,7 @@ class ThreadShard : public Shard {
     base::InstantMs now() const override { return monotonic_clock(); }
     std::unique_ptr<Timer> after(std::chrono::milliseconds delay,
                                  base::Function<void()> work) override {
-        return loop_.at(EventLoop::Clock::now() + std::clamp(delay, {}, max_timer_delay),
-                        std::move(work));
+        return loop_.after(delay, std::move(work));
     }
     EventLoop& loop() override { return loop_; }
 
