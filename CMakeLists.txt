@@ -14,7 +14,7 @@ include(Fuzz)
 
 enable_testing()
 # The layers, lowest first; tests/layering.py holds the list of who may include whom.
-foreach(folder base proto security config io kafka metadata storage/store storage controller replication
+foreach(folder base proto security config io kafka metadata kafka_client storage/store storage controller replication
         coordination groups link share transactions registry broker client cli lab app bench examples tests)
     if(EXISTS ${CMAKE_SOURCE_DIR}/${folder}/CMakeLists.txt)
         add_subdirectory(${folder})

@@ -1,11 +1,11 @@
 # Code that starts or inspects threads, and its dependencies. The thread sanitizer builds only this part of the CLI.
 moldau_library(cli_survey
     COLD
-        client/access.cc client/kafka_client.cc client/log_in.cc client/secret.cc client/socket.cc
+        client/access.cc client/kafka_client.cc client/socket.cc
         cluster/describe.cc cluster/quorum.cc cluster/survey.cc
         local/process.cc
         terminal/common.cc terminal/files.cc terminal/output.cc
-    DEPS base identity io kafka config metadata tls nlohmann_json::nlohmann_json)
+    DEPS base identity io kafka kafka_client config metadata tls nlohmann_json::nlohmann_json)
 target_compile_definitions(moldau_cli_survey PUBLIC MOLDAU_VERSION="${PROJECT_VERSION}")
 
 moldau_test(cli_survey_test

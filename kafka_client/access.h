@@ -16,6 +16,8 @@ class Context;
 
 namespace kafka_client {
 
+class TokenSource;
+
 /// Kafka's client properties, by name.
 using ClientProperties = std::map<std::string, std::string, std::less<>>;
 /// Returns the value of an option, or nullopt if it is not set.
@@ -34,6 +36,9 @@ struct Access {
     std::string secret;                           // the user's password, or the token
     bool delegated = false;                       // user and secret are a delegation token's
     std::string token_file;                       // OAUTHBEARER: reread for a renewed token
+    /// OAUTHBEARER: set if tokens are requested from an issuer. Shared by all copies.
+    std::shared_ptr<TokenSource> tokens;
+    std::map<std::string, std::string> extensions;  // of OAUTHBEARER (KIP-342)
 
     /// PEM text for libraries that can't read Java key stores. Empty if not set.
     struct Pem {
@@ -48,6 +53,9 @@ struct Access {
 /// librdkafka (sasl.username, ssl.ca.location), and reads the files that they name. A
 /// kInvalidArgument names the option and the remedy, and never contains a secret.
 base::Result<Access> parse_access(const ClientOptions& options, base::TimestampMs now);
+/// The same, but leaves the source of an OAUTHBEARER token to the caller.
+base::Result<Access> parse_access_without_token(const ClientOptions& options,
+                                                base::TimestampMs now);
 
 /// Reads a file, falling back to its last contents in this process. Every client rereads its files,
 /// but some can be read only once (`--command-config <(…)`) and others vanish briefly.

@@ -42,6 +42,9 @@ class Cluster {
         send(to, make_call<Response>(std::move(request), std::move(done), options));
     }
 
+    /// The same for a call from make_call().
+    void send(base::BrokerId to, Call);
+
     /// Requests the leaders of these topics, or of all topics for nullopt, and updates brokers().
     /// Never creates a topic. Topic ids are zero before Kafka 2.8.
     void metadata(const std::optional<std::vector<std::string>>& topics,
@@ -59,9 +62,7 @@ class Cluster {
   private:
     class State;
 
-    void send(base::BrokerId to, Call);
-
-    std::shared_ptr<State> state_;
+    std::unique_ptr<State> state_;
 };
 
 }  // namespace kafka_client

@@ -29,7 +29,9 @@ struct ListedOffset {
 /// results are in the order of the queries, which must name each partition at most once. Besides
 /// the errors of a call: kNotFound for an unknown topic or partition, kPermissionDenied, and
 /// kUnavailable for all other error codes.
+/// With `read_committed`, the latest offset is the last stable offset.
 void list_offsets(Cluster&, std::vector<OffsetQuery>,
-                  base::Function<void(std::vector<base::Result<ListedOffset>>)> done);
+                  base::Function<void(std::vector<base::Result<ListedOffset>>)> done,
+                  bool read_committed = false);
 
 }  // namespace kafka_client

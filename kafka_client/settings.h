@@ -1,7 +1,6 @@
 #pragma once
 #include <chrono>
 #include <cstddef>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,15 +13,12 @@
 
 namespace kafka_client {
 
-class TokenSource;
-
 /// Everything that a Cluster or a Connection needs. Copies may be used on any shard.
 struct Settings {
     std::vector<Endpoint> bootstrap;  // bootstrap.servers
     Access access;
-    /// Set if OAUTHBEARER tokens are requested from an issuer. Shared by all copies.
-    std::shared_ptr<TokenSource> tokens;
-    std::string client_id = "moldau";  // client.id
+    std::string client_id = "moldau";      // client.id
+    std::string software_name = "moldau";  // reported in ApiVersions
     /// Every new connection verifies that its broker belongs to this cluster. If it is empty, a
     /// Cluster adopts the first id that it sees. Not a property.
     std::string cluster_id;

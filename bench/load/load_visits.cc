@@ -12,10 +12,10 @@
 #include "absl/strings/str_split.h"
 #include "bench/load/load.h"
 #include "cli/client/kafka_client.h"
-#include "cli/client/secret.h"
 #include "io/shard.h"
 #include "kafka/messages/sasl_authenticate.h"
 #include "kafka/messages/sasl_handshake.h"
+#include "kafka_client/secret.h"
 #include "security/identity/crypto.h"
 
 namespace bench {
@@ -81,7 +81,8 @@ class Visits {
                          to.call<kafka::SaslHandshakeResponse>(request, deadline));
         if (response.error_code != kafka::ErrorCode::none)
             return cli::failure(response.error_code, {}, "SCRAM-SHA-256");
-        const std::string bare = absl::StrCat("n=", access_.user, ",r=", cli::random_secret());
+        const std::string bare =
+            absl::StrCat("n=", access_.user, ",r=", kafka_client::random_secret());
         ASSIGN_OR_RETURN(const std::string first, authenticate(to, "n,," + bare, deadline));
         const std::string final = "c=biws," + first.substr(0, first.find(','));
         const std::string client_key = identity::hmac(Hash::sha256, salted(first), "Client Key");

@@ -8,7 +8,6 @@
 #include <filesystem>
 #include <map>
 
-#include "cli/client/fake_broker.h"
 #include "cli/client/kafka_client.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
@@ -16,11 +15,13 @@
 #include "io/tls/context.h"
 #include "kafka/messages/sasl_authenticate.h"
 #include "kafka/messages/sasl_handshake.h"
+#include "kafka_client/fake_broker.h"
 #include "security/identity/bearer.h"
 
 namespace cli {
 namespace {
 
+using kafka_client::FakeBroker;
 using testing::AllOf;
 using testing::HasSubstr;
 using testing::IsEmpty;

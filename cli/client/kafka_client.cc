@@ -1,21 +1,13 @@
 #include "cli/client/kafka_client.h"
 
-#include "base/endian.h"
-#include "cli/client/log_in.h"
 #include "kafka/messages/find_coordinator.h"
+#include "kafka_client/transport.h"
 
 namespace cli {
 namespace {
 
-constexpr int32_t answer_bytes_max = 256 << 20;
 /// A frozen broker accepts connections but never responds. After this long, others are tried.
 constexpr std::chrono::seconds handshake_timeout{2};
-
-/// An alert of TLS 1.0 or later, in place of an answer's size.
-bool is_tls(base::View head) {
-    constexpr std::byte alert{21}, version{3};
-    return head[0] == alert && head[1] == version;
-}
 
 bool lacks_right(kafka::ErrorCode code) {
     using enum kafka::ErrorCode;
@@ -23,9 +15,29 @@ bool lacks_right(kafka::ErrorCode code) {
            code == cluster_authorization_failed || code == transactional_id_authorization_failed;
 }
 
-constexpr const char* kNameSettings =
-    "Name a file with security.protocol and what belongs to it: --command-config "
-    "client.properties.";
+/// Commands set their own deadlines, so the connection has no timeouts.
+kafka_client::Settings connection_settings(const Access& access) {
+    return {
+        .access = access,
+        .client_id = "moldau-cli",
+        .software_name = "moldau-cli",
+        .connect_timeout = {},
+        .request_timeout = {},
+        .remedies = {.security = "Name a file with security.protocol and what belongs to it: "
+                                 "--command-config client.properties.",
+                     .certificate =
+                         "ssl.truststore.location (or ssl.ca.location) must have the authority "
+                         "that signed its certificate, and -b a name that the certificate has.",
+                     .credentials = "Check the user's name and password in the --command-config."}};
+}
+
+/// Commands treat all errors that a retry can't fix alike.
+base::Status as_command_error(const base::Status& status) {
+    if (absl::IsUnauthenticated(status) || absl::IsUnimplemented(status) ||
+        absl::IsDataLoss(status))
+        return base::precondition(base::message(status));
+    return status;
+}
 
 }  // namespace
 
@@ -47,78 +59,59 @@ base::Status check_error(kafka::ErrorCode code, const std::string& what) {
 
 base::Result<std::unique_ptr<Connection>> Connection::open(const Endpoint& to, const Access& access,
                                                            Deadline deadline) {
-    ASSIGN_OR_RETURN(Socket socket, Socket::connect(to, deadline));
-    if (access.tls) RETURN_IF_ERROR(socket.begin_tls(*access.tls, deadline));
-    std::unique_ptr<Connection> out(new Connection(std::move(socket), to, access.tls != nullptr));
-    RETURN_IF_ERROR(out->negotiate(deadline));
-    if (config::uses_sasl(access.protocol)) RETURN_IF_ERROR(log_in(*out, access, deadline));
+    ASSIGN_OR_RETURN(auto loop, create_event_loop());
+    std::unique_ptr<Connection> out(new Connection(std::move(loop), to));
+    out->loop_->execute([&] {
+        out->connection_ = std::make_unique<kafka_client::Connection>(
+            *out->loop_, to, std::make_shared<kafka_client::Settings>(connection_settings(access)),
+            kafka_client::Connection::Options{});
+    });
+    const kafka_client::Connection& connection = *out->connection_;
+    const auto is_settled = [&] { return connection.is_ready() || !connection.failure().ok(); };
+    RETURN_IF_ERROR(wait_for_peer(*out->loop_, is_settled, to, deadline));
+    RETURN_IF_ERROR(as_command_error(connection.failure()));
     return out;
 }
 
-/// A broker that doesn't know our version of ApiVersions answers in version 0 with error 35; then
-/// version 0 it is. https://kafka.apache.org/protocol#api_versions
-base::Status Connection::negotiate(Deadline deadline) {
-    using Request = kafka::ApiVersionsRequest;
-    Request request;
-    request.client_software_name = client_id;
-    request.client_software_version = MOLDAU_VERSION;
-    for (const kafka::Version version : {kafka::Version{3}, kafka::Version{0}}) {
-        ASSIGN_OR_RETURN(const base::Bytes body, exchange(request, version, deadline));
-        constexpr auto unsupported = static_cast<int16_t>(kafka::ErrorCode::unsupported_version);
-        if (version > 0 && body.size() >= 2 && base::load_be<int16_t>(body.data()) == unsupported)
-            continue;
-        ASSIGN_OR_RETURN(const auto answer, parse<kafka::ApiVersionsResponse>(body, version));
-        RETURN_IF_ERROR(check_error(answer.error_code,
-                                    "can't agree on protocol versions with " + peer_.text()));
-        for (const auto& key : answer.api_keys)
-            versions_[key.api_key] = {key.min_version, key.max_version};
-        return base::ok();
-    }
-    return unreadable("it supports no version of ApiVersions that this program has");
+Socket Connection::into_socket(std::unique_ptr<Connection> from) {
+    auto stream = from->connection_->release_stream();
+    from->connection_.reset();
+    return {std::move(from->loop_), std::move(stream), from->peer_};
 }
 
 base::Result<kafka::Version> Connection::pick(const kafka::Api& api, kafka::Version newest) const {
-    const auto theirs = versions_.find(static_cast<int16_t>(api.key));
-    const kafka::Version to = theirs == versions_.end()
-                                  ? kafka::Version{-1}
-                                  : std::min({api.versions.to, theirs->second.to, newest});
-    if (to < 0 || to < std::max(api.versions.from, theirs->second.from))
-        return base::precondition("the broker " + peer_.text() + " doesn't support " +
-                                  std::string(api.name) + " in a version that this program knows");
-    return to;
+    auto version = connection_->pick(api, {.to = newest});
+    return version.ok() ? version : as_command_error(version.status());
 }
 
-base::Status Connection::unreadable(const std::string& why) const {
-    return base::precondition("the answer of " + peer_.text() + " can't be read: " + why +
-                              "\nIs it a Kafka port?");
-}
-
-/// Brokers say nothing to who is at the wrong port, or has not logged in.
-base::Status Connection::read_head(base::MutableView to, Deadline deadline) {
-    const base::Status read = socket_.read(to, deadline);
-    constexpr int32_t first_requests = 2;  // ApiVersions is answered to everybody
-    if (!absl::IsUnavailable(read) || secured_ || correlation_ > first_requests) return read;
-    return base::unavailable(base::message(read) + "\nDoes it want TLS or a log-in? " +
-                             kNameSettings);
+base::Status Connection::unreadable(const base::Status& cause) const {
+    return as_command_error(kafka_client::unreadable_error(peer_, base::message(cause)));
 }
 
 base::Result<base::Bytes> Connection::exchange(const kafka::Api& api, kafka::Version version,
-                                               base::View frame, Deadline deadline) {
-    RETURN_IF_ERROR(socket_.write(frame, deadline));
-
-    base::Bytes head(4);
-    RETURN_IF_ERROR(read_head(head, deadline));
-    if (is_tls(head)) return base::precondition(peer_.text() + " speaks TLS\n" + kNameSettings);
-    const auto size = base::load_be<int32_t>(head.data());
-    if (size < 4 || size > answer_bytes_max)
-        return unreadable("a frame of " + std::to_string(size) + " bytes");
-    base::Bytes answer(static_cast<size_t>(size));
-    RETURN_IF_ERROR(socket_.read(answer, deadline));
-    base::View body = answer;
-    const auto correlation = kafka::read_response_header(body, api, version);
-    if (!correlation.ok()) return unreadable(base::message(correlation.status()));
-    if (*correlation != correlation_) return unreadable("response to another request");
-    return base::Bytes(body.begin(), body.end());
+                                               base::Bytes request, Deadline deadline) {
+    // Shared, as the call stays in flight after a timeout.
+    struct Outcome {
+        base::Bytes response;
+        std::optional<base::Status> status;
+    };
+    const auto outcome = std::make_shared<Outcome>();
+    kafka_client::Call call{.api = &api, .options = {.versions = {version, version}}};
+    call.encode = [request = std::move(request)](kafka::Version, size_t headroom) {
+        kafka::Encoded frame{.bytes = base::Bytes(headroom)};
+        frame.bytes.insert(frame.bytes.end(), request.begin(), request.end());
+        return frame;
+    };
+    call.decode = [outcome](const kafka_client::Body& body) -> base::Result<int32_t> {
+        outcome->response.assign(body.bytes.begin(), body.bytes.end());
+        return 0;  // commands leave throttling to the broker
+    };
+    call.done = [outcome](const base::Status& status) { outcome->status = status; };
+    loop_->execute([&] { connection_->send(std::move(call)); });
+    RETURN_IF_ERROR(wait_for_peer(
+        *loop_, [&] { return outcome->status.has_value(); }, peer_, deadline));
+    RETURN_IF_ERROR(as_command_error(*outcome->status));
+    return std::move(outcome->response);
 }
 
 base::Result<KafkaClient> KafkaClient::connect(const Common& common, Deadline deadline) {

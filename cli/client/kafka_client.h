@@ -20,6 +20,7 @@
 #include "kafka/messages/api_versions.h"
 #include "kafka/messages/metadata.h"
 #include "kafka/wire.h"
+#include "kafka_client/connection.h"
 
 namespace cli {
 
@@ -36,19 +37,19 @@ base::Status check_error(const Response& response, const std::string& what) {
     return failure(response.error_code, response.error_message, what);
 }
 
-/// One connection to one broker, with the versions that both sides know.
+/// A blocking kafka_client::Connection, whose event loop runs while a call waits.
 class Connection {
   public:
     static constexpr kafka::Version no_limit = std::numeric_limits<kafka::Version>::max();
 
-    /// Logged in, if the access has somebody.
+    /// Connects, and logs in if `access` has credentials.
     static base::Result<std::unique_ptr<Connection>> open(const Endpoint& to, const Access& access,
                                                           Deadline deadline);
+    /// Turns an unused connection into a socket, for a caller that writes its own frames.
+    static Socket into_socket(std::unique_ptr<Connection>);
 
     const Endpoint& peer() const { return peer_; }
-    /// For frames that are sent in a way of their own, once no call is at work.
-    Socket& socket() { return socket_; }
-    bool serves(kafka::ApiKey key) const { return versions_.contains(static_cast<int16_t>(key)); }
+    bool serves(kafka::ApiKey key) const { return connection_->serves(key); }
 
     /// Sends `request` in the newest version that both sides know, at most `newest` (a caller that
     /// fills only the fields of older versions says so here), and waits for its answer.
@@ -63,41 +64,25 @@ class Connection {
     base::Result<Response> call_into(base::Bytes& body, const Request& request, Deadline deadline,
                                      kafka::Version newest = no_limit) {
         ASSIGN_OR_RETURN(const kafka::Version version, pick(Request::api, newest));
-        ASSIGN_OR_RETURN(body, exchange(request, version, deadline));
-        return parse<Response>(body, version);
-    }
-
-  private:
-    static constexpr std::string_view client_id = "moldau-cli";
-
-    Connection(Socket socket, Endpoint peer, bool secured)
-        : socket_(std::move(socket)), peer_(std::move(peer)), secured_(secured) {}
-    base::Status negotiate(Deadline deadline);
-    base::Result<kafka::Version> pick(const kafka::Api& api, kafka::Version newest) const;
-    /// The body of the answer.
-    template <class Request>
-    base::Result<base::Bytes> exchange(const Request& request, kafka::Version version,
-                                       Deadline deadline) {
-        const auto frame = kafka::encode_request(++correlation_, client_id, request, version);
-        return exchange(Request::api, version, frame.bytes, deadline);
-    }
-    base::Result<base::Bytes> exchange(const kafka::Api&, kafka::Version, base::View frame,
-                                       Deadline deadline);
-    base::Status read_head(base::MutableView to, Deadline deadline);
-    base::Status unreadable(const std::string& why) const;
-
-    template <class Response>
-    base::Result<Response> parse(const base::Bytes& body, kafka::Version version) const {
+        ASSIGN_OR_RETURN(
+            body, exchange(Request::api, version, kafka::encode(request, version).bytes, deadline));
         auto response = kafka::decode<Response>(body, version);
-        if (!response.ok()) return unreadable(base::message(response.status()));
+        if (!response.ok()) return unreadable(response.status());
         return *std::move(response);
     }
 
-    Socket socket_;
+  private:
+    Connection(std::unique_ptr<io::CallerShard> loop, Endpoint peer)
+        : loop_(std::move(loop)), peer_(std::move(peer)) {}
+    base::Result<kafka::Version> pick(const kafka::Api& api, kafka::Version newest) const;
+    /// Sends an encoded request, and returns the encoded response. Neither has a header.
+    base::Result<base::Bytes> exchange(const kafka::Api&, kafka::Version, base::Bytes request,
+                                       Deadline deadline);
+    base::Status unreadable(const base::Status& cause) const;
+
+    std::unique_ptr<io::CallerShard> loop_;
+    std::unique_ptr<kafka_client::Connection> connection_;
     Endpoint peer_;
-    bool secured_;  // by the settings of this client
-    std::map<int16_t, kafka::Versions> versions_;
-    int32_t correlation_ = 0;
 };
 
 /// Whom a broker coordinates, numbered as FindCoordinator has it.

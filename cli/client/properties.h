@@ -1,13 +1,12 @@
 #pragma once
-#include <functional>
-#include <map>
 #include <string>
 
 #include "base/status.h"
+#include "kafka_client/access.h"
 
 namespace cli {
 
-using ClientProperties = std::map<std::string, std::string, std::less<>>;
+using kafka_client::ClientProperties;
 
 /// Reads a --command-config file. Values are trimmed, as in Kafka's clients.
 base::Result<ClientProperties> read_client_properties(const std::string& file);

@@ -1,41 +1,25 @@
 #pragma once
 #include <chrono>
-#include <cstdint>
 #include <memory>
-#include <string>
-#include <vector>
 
 #include "base/bytes.h"
 #include "base/function.h"
 #include "base/status.h"
-#include "io/descriptor.h"
-
-namespace io::tls {
-class Context;
-class Session;
-}  // namespace io::tls
+#include "io/caller_shard.h"
+#include "io/socket.h"
+#include "kafka_client/endpoint.h"
 
 namespace cli {
 
 using Deadline = std::chrono::steady_clock::time_point;
-
-struct Endpoint {
-    std::string host;
-    uint16_t port = 0;
-
-    std::string text() const;
-    bool operator==(const Endpoint&) const = default;
-};
+using kafka_client::Endpoint;
+using kafka_client::parse_endpoints;
 
 /// Whether both lead to the same port of the same machine, whatever name it has.
 bool same_place(const Endpoint&, const Endpoint&);
 
-/// "HOST:PORT[,HOST:PORT]…", IPv6 hosts in brackets; a port left out is 9092.
-/// kInvalidArgument: not of that form.
-base::Result<std::vector<Endpoint>> parse_endpoints(const std::string& text);
-
-/// While it lives, what this thread waits for at a Socket also ends once `has_come` says so, which
-/// is asked many times a second until then.
+/// While it lives, this thread's waits for the network also end once `has_come` returns true. It is
+/// called many times a second until then.
 class Interruption {
   public:
     explicit Interruption(base::Function<bool()> has_come);
@@ -46,38 +30,48 @@ class Interruption {
     bool has_come();
 
   private:
-    base::Function<bool()> ask_;
+    base::Function<bool()> check_;
     bool came_ = false;
 };
 
-/// A blocking TCP connection whose every wait ends at a deadline.
-/// kUnavailable: refused, unreachable or closed by the other side. kDeadlineExceeded: too slow.
-/// kCancelled: an Interruption has come.
+/// Creates the event loop of one connection.
+base::Result<std::unique_ptr<io::CallerShard>> create_event_loop();
+/// Runs the loop until `is_done` holds. Fails with kDeadlineExceeded, which names `peer`, or with
+/// kCancelled after an Interruption.
+base::Status wait_for_peer(io::CallerShard&, const base::Function<bool() const>& is_done,
+                           const Endpoint& peer, Deadline);
+
+/// A blocking connection for raw bytes. Besides the errors of wait_for_peer(), it fails with
+/// kUnavailable if the connection is refused, broken or closed.
 class Socket {
   public:
     static base::Result<Socket> connect(const Endpoint& to, Deadline deadline);
-    Socket(Socket&& other) noexcept;
-    ~Socket();
-
-    /// From now on all is encrypted. kFailedPrecondition, with what to do: the server is not one to
-    /// talk to.
-    base::Status begin_tls(const io::tls::Context& context, Deadline deadline);
+    /// `stream` belongs to `loop`.
+    Socket(std::unique_ptr<io::CallerShard> loop, std::unique_ptr<io::Stream> stream,
+           Endpoint peer);
+    Socket(Socket&&) = default;
 
     base::Status write(base::View bytes, Deadline deadline);
-    /// Fills `to` wholly.
+    /// Fills all of `to`.
     base::Status read(base::MutableView to, Deadline deadline);
 
   private:
-    Socket(int descriptor, Endpoint peer);
-    base::Status wait(short events, Deadline deadline) const;
-    base::Status send(base::View bytes, Deadline deadline);
-    /// How many came; 0: the other side sends no more.
-    base::Result<size_t> receive(base::MutableView to, Deadline deadline);
-    base::Result<size_t> decrypt(base::MutableView to, Deadline deadline);
+    /// A read or write stays outstanding after a timeout, so it can't use the caller's memory.
+    struct Operations {
+        base::Bytes buffer = base::Bytes(64 << 10);
+        base::View unread;  // in `buffer`
+        bool is_reading = false;
+        bool is_writing = false;
+        base::Status read_error;
+        base::Status write_error;
+    };
 
-    io::Descriptor descriptor_;
+    void start_read();
+
+    std::unique_ptr<Operations> operations_ = std::make_unique<Operations>();
+    std::unique_ptr<io::CallerShard> loop_;
+    std::unique_ptr<io::Stream> stream_;
     Endpoint peer_;
-    std::unique_ptr<io::tls::Session> tls_;
 };
 
 }  // namespace cli

@@ -7,36 +7,17 @@
 namespace cli {
 namespace {
 
-using testing::ElementsAre;
 using testing::HasSubstr;
 
 Deadline soon() { return std::chrono::steady_clock::now() + std::chrono::seconds(10); }
 
 Endpoint at(const io::SilentPort& port) { return {"127.0.0.1", port.number()}; }
 
-TEST(Endpoints, AreParsed) {
-    EXPECT_THAT(*parse_endpoints("a:1,b:65535"),
-                ElementsAre(Endpoint{"a", 1}, Endpoint{"b", 65535}));
-    EXPECT_THAT(*parse_endpoints("host"), ElementsAre(Endpoint{"host", 9092}));
-    EXPECT_THAT(*parse_endpoints("[::1]:99"), ElementsAre(Endpoint{"::1", 99}));
-    EXPECT_EQ("[::1]:99", (Endpoint{"::1", 99}.text()));
-}
-
-TEST(Endpoints, SayWhatIsWrong) {
-    for (const char* text :
-         {"", ":1", "a:", "a:0", "a:65536", "a:b", "a:1,", "[::1", "[::1]x", "a:-1"})
-        EXPECT_TRUE(absl::IsInvalidArgument(parse_endpoints(text).status())) << text;
-}
-
 TEST(Socket, ARefusedConnectionIsUnavailableAtOnce) {
     const io::SilentPort server;
     const auto socket = Socket::connect(at(server), soon());
     EXPECT_TRUE(absl::IsUnavailable(socket.status()));
     EXPECT_THAT(base::message(socket.status()), HasSubstr("refused"));
-}
-
-TEST(Socket, AnUnknownHostIsUnavailable) {
-    EXPECT_TRUE(absl::IsUnavailable(Socket::connect({"no-such-host.invalid", 1}, soon()).status()));
 }
 
 TEST(Socket, ASilentPeerRunsIntoTheDeadline) {

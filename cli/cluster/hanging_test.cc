@@ -2,15 +2,16 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cli/client/fake_broker.h"
 #include "cli/cluster/transactions.h"
 #include "kafka/messages/describe_producers.h"
 #include "kafka/messages/list_transactions.h"
+#include "kafka_client/fake_broker.h"
 
 namespace cli {
 namespace {
 
 using kafka::ApiKey;
+using kafka_client::FakeBroker;
 
 /// A broker with an open transaction in the topic "orders" that no coordinator lists.
 class HangingTest : public testing::Test {

@@ -4,12 +4,14 @@
 
 #include <atomic>
 
-#include "cli/client/fake_broker.h"
 #include "kafka/messages/delete_topics.h"
 #include "kafka/messages/metadata.h"
+#include "kafka_client/fake_broker.h"
 
 namespace cli {
 namespace {
+
+using kafka_client::FakeBroker;
 
 class DeleteTopicTest : public testing::Test {
   protected:

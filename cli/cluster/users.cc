@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "cli/client/secret.h"
 #include "kafka/messages/alter_user_scram_credentials.h"
 #include "kafka/messages/describe_user_scram_credentials.h"
+#include "kafka_client/secret.h"
 #include "security/identity/scram.h"
 
 namespace cli {
@@ -46,7 +46,7 @@ base::Result<std::vector<ScramUser>> list_scram_users(KafkaClient& client) {
 
 base::Status set_password(KafkaClient& client, const std::string& user, identity::Hash hash,
                           const std::string& password) {
-    const std::string salt = identity::to_salt(random_secret());
+    const std::string salt = identity::to_salt(kafka_client::random_secret());
     const std::string salted = identity::pbkdf2(hash, password, salt, identity::kMinIterations);
     AlterCredentials request;
     auto& entry = request.upsertions.emplace_back();

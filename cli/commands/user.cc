@@ -2,11 +2,11 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "cli/client/secret.h"
 #include "cli/cluster/users.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/password.h"
+#include "kafka_client/secret.h"
 #include "security/identity/scram.h"
 
 namespace cli {
@@ -55,7 +55,7 @@ struct SetPassword {
         if (!is_new && !exists) return no_such_user(name);
         std::string password;
         if (generate) {
-            password = random_secret();
+            password = kafka_client::random_secret();
         } else {
             ASSIGN_OR_RETURN(password, read_password(file, "Password of " + name));
         }

@@ -5,11 +5,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/text_file.h"
-#include "cli/client/secret.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
 #include "config/server_properties.h"
 #include "io/shard.h"
+#include "kafka_client/secret.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli::local {
@@ -27,7 +27,7 @@ bool Security::is_enabled() const { return std::filesystem::exists(Authority::ke
 
 base::Result<std::string> Security::first_password() const {
     if (!std::filesystem::exists(users_path())) {
-        const std::string password = random_secret();
+        const std::string password = kafka_client::random_secret();
         RETURN_IF_ERROR(
             write_file(users_path(), absl::StrCat(first_user, "=", password, "\n"), secret_mode));
         return password;
@@ -61,7 +61,8 @@ base::Status Security::write_client_settings() const {
 base::Status Security::enable() const {
     if (!std::filesystem::exists(client_path())) RETURN_IF_ERROR(write_client_settings());
     if (!std::filesystem::exists(token_key_path()))
-        RETURN_IF_ERROR(write_file(token_key_path(), random_secret() + "\n", secret_mode));
+        RETURN_IF_ERROR(
+            write_file(token_key_path(), kafka_client::random_secret() + "\n", secret_mode));
     // The authority comes last, because its key marks the setup as complete.
     ASSIGN_OR_RETURN(const Authority authority, Authority::open(path_, io::wall_clock()));
     return authority.ensure_certified({first_user, {}}, admin_path(), io::wall_clock()).status();

@@ -6,17 +6,18 @@
 #include <string>
 #include <vector>
 
-#include "cli/client/fake_broker.h"
 #include "kafka/messages/delete_groups.h"
 #include "kafka/messages/delete_topics.h"
 #include "kafka/messages/describe_groups.h"
 #include "kafka/messages/find_coordinator.h"
 #include "kafka/messages/metadata.h"
+#include "kafka_client/fake_broker.h"
 
 namespace lab {
 namespace {
 
 using kafka::ApiKey;
+using kafka_client::FakeBroker;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
@@ -27,27 +28,27 @@ class CleanupTest : public testing::Test {
     kafka::Encoded handle(const kafka::Request& request) {
         switch (request.api->key) {
             case ApiKey::delete_topics:
-                return cli::FakeBroker::respond(request, kafka::DeleteTopicsResponse{});
+                return FakeBroker::respond(request, kafka::DeleteTopicsResponse{});
             case ApiKey::find_coordinator: {
                 kafka::FindCoordinatorResponse out;
                 out.host = broker_.endpoint().host;
                 out.port = broker_.endpoint().port;
-                return cli::FakeBroker::respond(request, out);
+                return FakeBroker::respond(request, out);
             }
             case ApiKey::describe_groups: {
                 kafka::DescribeGroupsResponse out;
                 auto& group = out.groups.emplace_back();
                 if (++describes_ < 3) group.members.emplace_back();
-                return cli::FakeBroker::respond(request, out);
+                return FakeBroker::respond(request, out);
             }
             case ApiKey::delete_groups: {
                 describes_at_deletion_ = describes_;
                 kafka::DeleteGroupsResponse out;
                 out.results.push_back({.group_id = "g", .error_code = delete_error_});
-                return cli::FakeBroker::respond(request, out);
+                return FakeBroker::respond(request, out);
             }
             default:
-                return cli::FakeBroker::respond(request, kafka::MetadataResponse{});
+                return FakeBroker::respond(request, kafka::MetadataResponse{});
         }
     }
     void remove() {
@@ -58,9 +59,9 @@ class CleanupTest : public testing::Test {
     int describes_ = 0, describes_at_deletion_ = 0;
     kafka::ErrorCode delete_error_ = kafka::ErrorCode::none;
     std::vector<std::string> warnings_;
-    cli::FakeBroker broker_{{ApiKey::metadata, ApiKey::find_coordinator, ApiKey::describe_groups,
-                             ApiKey::delete_groups, ApiKey::delete_topics},
-                            [this](const kafka::Request& request) { return handle(request); }};
+    FakeBroker broker_{{ApiKey::metadata, ApiKey::find_coordinator, ApiKey::describe_groups,
+                        ApiKey::delete_groups, ApiKey::delete_topics},
+                       [this](const kafka::Request& request) { return handle(request); }};
 };
 
 TEST_F(CleanupTest, AGroupIsDeletedOnceItsLastMemberIsGone) {

@@ -5,15 +5,16 @@
 
 #include <vector>
 
-#include "cli/client/fake_broker.h"
 #include "kafka/messages/elect_leaders.h"
 #include "kafka/messages/metadata.h"
+#include "kafka_client/fake_broker.h"
 #include "lab/cluster/reassignment.h"
 
 namespace lab {
 namespace {
 
 using kafka::ApiKey;
+using kafka_client::FakeBroker;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
@@ -26,21 +27,21 @@ class ZooKeeperTest : public testing::Test {
     kafka::Encoded handle(const kafka::Request& request, int32_t broker) {
         if (request.api->key == ApiKey::elect_leaders) {
             elected_by_.push_back(broker);
-            return cli::FakeBroker::respond(request, kafka::ElectLeadersResponse{});
+            return FakeBroker::respond(request, kafka::ElectLeadersResponse{});
         }
         kafka::MetadataResponse out;
         out.controller_id = controller;
         for (const auto& [id, one] : {std::pair{1, &first_}, std::pair{controller, &second_}})
             out.brokers.push_back(
                 {.node_id = id, .host = one->endpoint().host, .port = one->endpoint().port});
-        return cli::FakeBroker::respond(request, out);
+        return FakeBroker::respond(request, out);
     }
 
     const std::vector<ApiKey> apis_{ApiKey::metadata, ApiKey::elect_leaders,
                                     static_cast<ApiKey>(6)};
     std::vector<int32_t> elected_by_;
-    cli::FakeBroker first_{apis_, [this](const kafka::Request& one) { return handle(one, 1); }};
-    cli::FakeBroker second_{apis_, [this](const kafka::Request& one) { return handle(one, 2); }};
+    FakeBroker first_{apis_, [this](const kafka::Request& one) { return handle(one, 1); }};
+    FakeBroker second_{apis_, [this](const kafka::Request& one) { return handle(one, 2); }};
     const cli::Common clients_{.bootstrap = first_.endpoint().text()};
 };
 

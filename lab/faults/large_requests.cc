@@ -60,12 +60,11 @@ base::Status send_large_requests(const cli::Endpoint& to, const cli::Access& acc
         auto connection = cli::Connection::open(to, access, deadline);
         base::Status& status = results[client];
         status = connection.status();
-        if (status.ok())
-            status = (*connection)->socket().write(bytes_to_send.first(chunk_bytes), deadline);
+        if (!status.ok()) return started.count_down();
+        cli::Socket socket = cli::Connection::into_socket(*std::move(connection));
+        status = socket.write(bytes_to_send.first(chunk_bytes), deadline);
         started.arrive_and_wait();
-        if (status.ok())
-            status =
-                send_rest((*connection)->socket(), bytes_to_send.subspan(chunk_bytes), deadline);
+        if (status.ok()) status = send_rest(socket, bytes_to_send.subspan(chunk_bytes), deadline);
     };
     std::vector<std::thread> threads;
     for (size_t i = 0; i < clients; ++i) threads.emplace_back(send, i);

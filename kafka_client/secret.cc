@@ -1,4 +1,4 @@
-#include "cli/client/secret.h"
+#include "kafka_client/secret.h"
 
 #include <openssl/rand.h>
 
@@ -7,7 +7,7 @@
 #include "absl/strings/escaping.h"
 #include "base/check.h"
 
-namespace cli {
+namespace kafka_client {
 
 std::string random_secret() {
     std::array<unsigned char, 18> bytes{};
@@ -15,4 +15,4 @@ std::string random_secret() {
     return absl::WebSafeBase64Escape({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
 
-}  // namespace cli
+}  // namespace kafka_client
