@@ -21,12 +21,16 @@ transaction.state.log.min.isr=1
 
 
 def install_kafka(libraries: pathlib.Path = KAFKA_JARS) -> pathlib.Path:
-    """Downloads the jars of kafka/pom.xml unless the folder has them, and returns the folder."""
+    return install_jars(libraries, FILES / "pom.xml")
+
+
+def install_jars(libraries: pathlib.Path, pom: pathlib.Path, *maven_options: str) -> pathlib.Path:
+    """Downloads the jars of a release of Kafka unless the folder has them, and returns the folder."""
     libraries.parent.mkdir(parents=True, exist_ok=True)
     with open(libraries.with_suffix(".lock"), "wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # parallel test runs must not see half of the jars
-        if not any(libraries.glob("kafka_2.13-*.jar")):
-            subprocess.run(["mvn", "-q", "-B", "-f", FILES / "pom.xml", "dependency:copy-dependencies",
+        if not any(libraries.glob("kafka_2.1*.jar")):
+            subprocess.run(["mvn", "-q", "-B", "-f", pom, *maven_options, "dependency:copy-dependencies",
                             f"-DoutputDirectory={libraries}"], check=True)
     return libraries
 

@@ -39,13 +39,14 @@ class SourceKafka(Kafka):
 
 
 @contextlib.contextmanager
-def running_kafka(folder: pathlib.Path, settings: str = "", ids: Sequence[int] = (0,)) -> Iterator[SourceKafka]:
+def running_kafka(folder: pathlib.Path, settings: str = "", ids: Sequence[int] = (0,),
+                  port: int | None = None) -> Iterator[SourceKafka]:
     """A running Apache Kafka. Skips the test if it can't be downloaded."""
     try:
         libraries = install_kafka()
     except (OSError, subprocess.CalledProcessError) as error:
         pytest.skip(f"Apache Kafka can't be installed: {error}")
-    with SourceKafka(libraries, folder, free_port(len(ids)), ids=ids) as kafka:
+    with SourceKafka(libraries, folder, port or free_port(len(ids)), ids=ids) as kafka:
         kafka.make(KAFKA_SETTINGS + settings)
         kafka.start()
         healthy(kafka)

@@ -1,0 +1,94 @@
+"""The oldest supported source, Kafka 2.1: no topic ids, no flexible versions, no quota API, old record formats.
+
+SOURCE_KAFKA_RELEASE selects another release before 4.0."""
+
+import os
+import subprocess
+from collections.abc import Iterator
+
+import confluent_kafka
+import pytest
+
+from tests.harness.command import OK, CommandResult, moldau
+from tests.harness.local import Cluster
+from tests.harness.ports import free_port
+from tests.harness.waiting import wait_until
+from tests.harness.zookeeper_kafka import ZooKeeperKafka, install_zookeeper_kafka
+from tests.support.link import KAFKA_SETTINGS, link_status, partition_status, wait_for_end
+
+RELEASE = os.environ.get("SOURCE_KAFKA_RELEASE", "2.1.1")
+
+
+@pytest.fixture(scope="module")
+def old(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
+    """The address of the broker."""
+    try:
+        libraries = install_zookeeper_kafka(RELEASE)
+    except (OSError, subprocess.CalledProcessError) as error:
+        pytest.skip(f"Apache Kafka {RELEASE} can't be installed: {error}")
+    with ZooKeeperKafka(libraries, tmp_path_factory.mktemp("old") / "nodes", free_port(2)) as nodes:
+        nodes.make(KAFKA_SETTINGS + "inter.broker.protocol.version=2.8\n" * RELEASE.startswith("3."))
+        nodes.start()
+
+        def has_controller() -> bool:
+            nodes.check()
+            return moldau("topic", "create", "ready", "-p", 1, "-r", 1, "--if-not-exists", "-b",
+                          nodes.addresses()).code == OK
+
+        wait_until(has_controller, f"Apache Kafka {RELEASE} serves")
+        yield nodes.addresses()
+
+
+def run(address: str, *arguments: object, stdin: str = "") -> CommandResult:
+    result = moldau(*arguments, "-b", address, stdin=stdin)
+    assert result.code == OK, result
+    return result
+
+
+def committed_records(address: str, topic: str) -> list[tuple[int, int, bytes]]:
+    """The offset, timestamp and value of each record that read_committed sees."""
+    consumer = confluent_kafka.Consumer({"bootstrap.servers": address, "group.id": "unused", "fetch.wait.max.ms": 10,
+                                         "enable.auto.commit": False, "enable.partition.eof": True})
+    consumer.assign([confluent_kafka.TopicPartition(topic, 0, confluent_kafka.OFFSET_BEGINNING)])
+    records = []
+    while not (message := consumer.poll(120)).error():
+        records.append((message.offset(), message.timestamp()[1], message.value()))
+    consumer.close()
+    return records
+
+
+def test_records_transactions_options_and_positions_move(old: str, destination: Cluster) -> None:
+    run(old, "topic", "create", "orders", "-p", 1, "-r", 1, "-c", "retention.ms=31536000000")
+    for codec in ("none", "gzip", "snappy", "lz4", "zstd"):
+        run(old, "produce", "orders", "--compression", codec, stdin=f"{codec * 100}\n" * 2)
+    run(old, "group", "seek", "billing", "orders", "--to", 3, "--yes")
+    destination("link", "create", "old", "--source", old, "--topic", "orders")
+    wait_for_end(destination, "old", "orders", 10)
+
+    producer = confluent_kafka.Producer({"bootstrap.servers": old, "transactional.id": "shop"})
+    producer.init_transactions()
+    for value, end in ((b"aborted", producer.abort_transaction), (b"committed", producer.commit_transaction)):
+        producer.begin_transaction()
+        producer.produce("orders", value)
+        producer.flush()
+        end()
+    wait_for_end(destination, "old", "orders", 14)
+    assert [sync for sync in link_status(destination, "old")["syncs"] if sync["error"]] == []
+    destination("link", "promote", "old")
+
+    copied = committed_records(destination.address(0), "orders")
+    assert [offset for offset, _, _ in copied] == [*range(10), 12]
+    assert copied == committed_records(old, "orders")
+    assert "31536000000" in destination("topic", "config", "orders").out
+    positions = destination("group", "describe", "billing", "-o", "json").json["partitions"]
+    assert [position["committed"] for position in positions] == [3]
+
+
+def test_an_old_record_format_stops_its_partition_with_the_reason(old: str, destination: Cluster) -> None:
+    run(old, "topic", "create", "legacy", "-p", 1, "-r", 1, "-c", "message.format.version=0.10.2")
+    producer = confluent_kafka.Producer({"bootstrap.servers": old})
+    producer.produce("legacy", b"x")
+    assert producer.flush(120) == 0
+    destination("link", "create", "legacy", "--source", old, "--topic", "legacy")
+    wait_until(lambda: partition_status(destination, "legacy", "legacy").get("state") == "failed", "legacy-0 fails")
+    assert "format" in partition_status(destination, "legacy", "legacy")["error"]
