@@ -53,6 +53,7 @@ moldau_library(cli
         commands/partition.cc commands/partition_moves.cc commands/partition_set_aside.cc commands/produce.cc
         commands/profile.cc commands/quota.cc commands/serve.cc commands/token.cc commands/topic.cc
         commands/topic_trim.cc commands/topic_view.cc commands/transaction.cc commands/usage.cc commands/user.cc
+        cluster/user_dump.cc commands/user_import.cc
         commands/wait.cc
         commands/schema.cc commands/schema_changes.cc commands/schema_config.cc commands/schema_diff.cc
         commands/schema_import.cc
@@ -76,6 +77,7 @@ moldau_library(cli
 moldau_test(cli_test
     SOURCES
         client/socket_test.cc
+        cluster/user_dump_test.cc
         cluster/balance_test.cc partitions/reassign_test.cc
         cluster/features_test.cc cluster/health_test.cc cluster/lag_test.cc cluster/position_test.cc
         cluster/quorum_test.cc cluster/restart_test.cc cluster/transactions_test.cc

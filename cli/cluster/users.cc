@@ -18,6 +18,11 @@ std::string mechanism_of(int8_t code) {
     return code == code_of(identity::Hash::sha256) ? "SCRAM-SHA-256" : "SCRAM-SHA-512";
 }
 
+base::Bytes credential_bytes(const std::string& text) {
+    const base::View bytes = base::as_bytes(text);
+    return {bytes.begin(), bytes.end()};
+}
+
 base::Status alter_credentials(KafkaClient& client, const AlterCredentials& request,
                                const std::string& context) {
     ASSIGN_OR_RETURN(const auto response,
@@ -28,6 +33,8 @@ base::Status alter_credentials(KafkaClient& client, const AlterCredentials& requ
 }
 
 }  // namespace
+
+std::string mechanism_name(identity::Hash hash) { return mechanism_of(code_of(hash)); }
 
 base::Result<std::vector<ScramUser>> list_scram_users(KafkaClient& client) {
     ASSIGN_OR_RETURN(const auto response, client.call<kafka::DescribeUserScramCredentialsResponse>(
@@ -53,13 +60,32 @@ base::Status set_password(KafkaClient& client, const std::string& user, identity
     entry.name = user;
     entry.mechanism = code_of(hash);
     entry.iterations = identity::kMinIterations;
-    const auto bytes_of = [](const std::string& text) {
-        const base::View bytes = base::as_bytes(text);
-        return base::Bytes(bytes.begin(), bytes.end());
-    };
-    entry.salt = bytes_of(salt);
-    entry.salted_password = bytes_of(salted);
+    entry.salt = credential_bytes(salt);
+    entry.salted_password = credential_bytes(salted);
     return alter_credentials(client, request, "can't set the password");
+}
+
+base::Status store_credentials(KafkaClient& client, const StoredCredentials& credentials) {
+    constexpr size_t max_per_request = 1000;
+    std::vector<AlterCredentials> requests;
+    // A user may appear only once per request.
+    for (const auto hash : {identity::Hash::sha256, identity::Hash::sha512}) {
+        size_t count = 0;
+        for (const auto& [key, credential] : credentials) {
+            if (key.second != hash) continue;
+            if (count++ % max_per_request == 0) requests.emplace_back();
+            auto& entry = requests.back().upsertions.emplace_back();
+            entry.name = key.first;
+            entry.mechanism = code_of(hash);
+            entry.iterations = credential.iterations;
+            entry.salt = credential_bytes(credential.salt);
+            entry.stored_key = credential_bytes(credential.stored_key);
+            entry.server_key = credential_bytes(credential.server_key);
+        }
+    }
+    for (const AlterCredentials& request : requests)
+        RETURN_IF_ERROR(alter_credentials(client, request, "can't import the password"));
+    return base::ok();
 }
 
 base::Status remove_credentials(KafkaClient& client, const ScramUser& user) {

@@ -5,6 +5,7 @@
 
 #include "base/status.h"
 #include "cli/client/kafka_client.h"
+#include "cli/cluster/user_dump.h"
 #include "security/identity/crypto.h"
 
 namespace cli {
@@ -20,9 +21,14 @@ struct ScramUser {
 };
 base::Result<std::vector<ScramUser>> list_scram_users(KafkaClient& client);
 
+/// "SCRAM-SHA-256"
+std::string mechanism_name(identity::Hash);
+
 /// Sends the password only salted and hashed, in the form that the cluster stores.
 base::Status set_password(KafkaClient& client, const std::string& user, identity::Hash hash,
                           const std::string& password);
+/// Creates or replaces credentials that another cluster has stored. Only Moldau accepts them.
+base::Status store_credentials(KafkaClient& client, const StoredCredentials&);
 base::Status remove_credentials(KafkaClient& client, const ScramUser& user);
 
 }  // namespace cli

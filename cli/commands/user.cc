@@ -134,6 +134,8 @@ void add_user(CLI::App& app, Chosen& chosen) {
 
     add_client_command<UserList>(*user, chosen, "list", "List users");
 
+    add_user_import(*user, chosen);
+
     auto [remove, remove_options] = add_command<UserDelete>(
         *user, chosen, "delete", "Delete a user, whose connections end; ACLs stay");
     remove->add_option("NAME", remove_options->name, "The user")->required();
