@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/backoff.h"
+#include "kafka/records/compression.h"
 #include "kafka/records/records.h"
 #include "spdlog/spdlog.h"
 
@@ -14,15 +15,23 @@ namespace {
 
 constexpr base::Backoff kReadBackoff{.initial_ms = 5, .max_ms = 1000};
 constexpr std::chrono::milliseconds kQueryRetryPause{20};
+constexpr size_t kMaxSchemaBatchBytes = size_t{64} << 20;
 constexpr base::InstantMs kWarnAfterMs = 30'000;
 constexpr base::InstantMs kAllWaiters = std::numeric_limits<base::InstantMs>::max();
 
 /// A record that the state rejects is skipped, as it is on every other broker.
 base::Status apply_batch(const kafka::BatchView& batch, registry::State& state) {
-    if (!batch.crc_ok() || batch.compressed())
+    const auto codec = batch.codec();
+    if (!batch.crc_ok() || !codec)
         return base::data_loss(
             fmt::format("the batch at offset {} is corrupt", batch.base_offset()));
-    kafka::RecordReader reader(batch, batch.records());
+    // A link copies the batches of another registry, which may have compressed them.
+    if (batch.control() || batch.count() == 0) return base::ok();
+    kafka::Decompressed plain;
+    if (batch.compressed()) {
+        ASSIGN_OR_RETURN(plain, kafka::decompress(*codec, batch.records(), kMaxSchemaBatchBytes));
+    }
+    kafka::RecordReader reader(batch, batch.compressed() ? plain.bytes() : batch.records());
     while (reader.next()) {
         const kafka::Record& record = reader.record();
         std::optional<std::string_view> value;

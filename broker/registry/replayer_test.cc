@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/registry/testing.h"
+#include "kafka/records/builder.h"
 
 namespace broker::schemas {
 namespace {
@@ -127,6 +128,18 @@ TEST_F(ReplayerTest, DoesNotPassACorruptBatch) {
     pass(1100);
     EXPECT_EQ(b.replayer.view().end, 0);
     EXPECT_FALSE(b.replayer.view().loaded);
+}
+
+TEST_F(ReplayerTest, ReadsTheCompressedAndEmptyBatchesThatALinkCopies) {
+    kafka::BatchBuilder compressed({.compression = {kafka::Codec::zstd}});
+    compressed.add(1, R"({"keytype":"SCHEMA","subject":"copied","version":1,"magic":1})",
+                   R"({"subject":"copied","version":1,"id":77,"schema":"\"int\""})");
+    partition.batches.push_back(std::move(compressed).build());
+    partition.batches.push_back(kafka::BatchBuilder({.base_offset = 1}).build());
+    pass(100);
+    const registry::Version* const version = b.replayer.view().state->find("copied", 1);
+    ASSERT_NE(version, nullptr);
+    EXPECT_EQ(version->id, 77);
 }
 
 TEST_F(ReplayerTest, StoppingFailsWaitingAndLaterCalls) {

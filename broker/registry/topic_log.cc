@@ -7,7 +7,9 @@
 #include "broker/rpc/broker_fetch.h"
 #include "broker/rpc/broker_produce.h"
 #include "controller/decisions/security.h"
+#include "kafka/records/batch.h"
 #include "metadata/features.h"
+#include "metadata/link.h"
 
 namespace broker::schemas {
 
@@ -42,6 +44,14 @@ rpc::FetchAsk fetch_request(const metadata::Topic& topic, base::Offset offset) {
     return request;
 }
 
+/// Whether the batches include records that a link's reversal has cut. A leader that has yet to
+/// learn of the reversal still serves them.
+bool has_cut_records(base::View batches, base::LeaderEpoch reversal_epoch, base::Offset cut) {
+    while (const auto batch = kafka::take_batch(batches))
+        if (batch->leader_epoch() < reversal_epoch && batch->base_offset() >= cut) return true;
+    return false;
+}
+
 }  // namespace
 
 TopicLog::TopicLog(Services& services, Local& local)
@@ -72,13 +82,20 @@ void TopicLog::read(base::Offset from, base::LeaderEpoch generation,
     const base::LeaderEpoch current = topic->partitions.front()->last_recovery.epoch;
     if (from > 0 && generation != current)
         return complete(read_, read_.id, absl::OutOfRangeError("its topic was recovered"));
+    const metadata::CopiedPartition& copied = metadata::copied_partition(*topic, 0);
+    if (from == 0) reversal_epoch_ = copied.reversal_epoch;
+    if (reversal_epoch_ != copied.reversal_epoch)
+        return complete(read_, read_.id, absl::OutOfRangeError("a link has truncated its topic"));
     auto request = fetch_request(*topic, from);
     request.max_bytes = kReadBytes;
     request.max_wait = kReadWait;
     rpc::fetch_as_broker(
         host_, std::move(request), read_.fetch,
-        [this, id = read_.id, current](kafka::Outcome<rpc::Fetched> fetched) {
+        [this, id = read_.id, current,
+         cut = copied.reversal_offset](kafka::Outcome<rpc::Fetched> fetched) {
             if (!fetched.ok()) return complete(read_, id, status_of(fetched.error()));
+            if (reversal_epoch_ >= 0 && has_cut_records(fetched->batches, reversal_epoch_, cut))
+                return complete(read_, id, base::unavailable("its leader has old metadata"));
             complete(read_, id,
                      Chunk{std::move(fetched->batches), fetched->high_watermark, current});
         });
@@ -112,8 +129,12 @@ void TopicLog::fetch_end(const metadata::Topic& topic, uint64_t id) {
 void TopicLog::append(base::Bytes batch, base::Function<void(base::Status)> done) {
     if (stopped_) return;
     append_.done = std::move(done);
-    if (const auto topic = local_.image->registry_topic())
-        return produce(*topic, std::move(batch), append_.id);
+    if (const auto topic = local_.image->registry_topic()) {
+        if (!metadata::is_read_only_copy(*topic))
+            return produce(*topic, std::move(batch), append_.id);
+        return complete(append_, append_.id,
+                        base::precondition(metadata::read_only_message(*topic)));
+    }
     if (const auto status = check_creatable(); !status.ok())
         return complete(append_, append_.id, status);
     create_topic(std::move(batch), append_.id);

@@ -52,6 +52,7 @@ class TopicLog final : public Log {
     Slot<base::Result<base::Offset>> end_;
     Slot<base::Status> append_;
     std::optional<base::LeaderEpoch> leader_epoch_;  // unset while there is no topic
+    base::LeaderEpoch reversal_epoch_ = -1;          // as of the last read from the start
     bool stopped_ = false;
 };
 
