@@ -57,6 +57,8 @@ moldau_library(broker
         handlers/share_state.cc
         handlers/security.cc handlers/transactions.cc
         link/copier.cc link/copier_reports.cc link/links.cc link/source.cc metrics/of_links.cc
+        link/sync/context.cc link/sync/group_calls.cc link/sync/groups.cc link/sync/parts.cc link/sync/promoter.cc
+        link/sync/report.cc link/sync/rights.cc link/sync/supervisors.cc link/sync/task.cc link/sync/topics.cc
         membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
         membership/link_faults.cc membership/node_security.cc membership/registration.cc membership/session.cc
@@ -77,7 +79,7 @@ moldau_library(broker
         settings.cc
     APART ${console_files}
     DEPS
-        kafka_client links schema_remote
+        kafka_client link_sync links schema_remote
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
         share_leader registry_api registry_core
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map

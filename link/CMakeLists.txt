@@ -5,3 +5,11 @@ moldau_library(links
 moldau_test(links_test
     SOURCES fetch_session_test.cc lag_test.cc partition_copy_test.cc
     DEPS links)
+
+moldau_library(link_sync
+    COLD notes.cc promotion.cc sync_positions.cc sync_rights.cc sync_topics.cc
+    DEPS base config decisions kafka metadata rights absl::strings)
+
+moldau_test(link_sync_test
+    SOURCES notes_test.cc promotion_test.cc sync_positions_test.cc sync_rights_test.cc sync_topics_test.cc
+    DEPS link_sync)

@@ -67,6 +67,7 @@ class Dialler::Call final : public ByteFlow,
         context_.AddMetadata(kListenerKey, client.listener);
         if (client.principal->authenticated)
             context_.AddMetadata(kPrincipalKey, client.principal->name);
+        if (client.principal->node) context_.AddMetadata(kNodeKey, "1");
         if (client.principal->by_token) context_.AddMetadata(kTokenKey, "1");
         for (const auto& group : client.principal->groups) context_.AddMetadata(kGroupKey, group);
         if (client.family == config::ClientFamily::other)

@@ -42,6 +42,7 @@ class Relayed final : public ByteFlow, public BidiReactor, private Work {
         const bool trusted = client_of(context_, host().security).principal->node;
         principal.authenticated = trusted && context_.client_metadata().contains(kPrincipalKey);
         if (principal.authenticated) principal.name = told(kPrincipalKey);
+        principal.node = trusted && context_.client_metadata().contains(kNodeKey);
         principal.by_token =
             principal.authenticated && context_.client_metadata().contains(kTokenKey);
         for (const auto& [key, value] : context_.client_metadata())

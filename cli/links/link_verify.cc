@@ -9,6 +9,7 @@
 #include "cli/links/source_survey.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
+#include "link/sync_topics.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {
@@ -35,7 +36,7 @@ class LinkVerifier {
         for (const Topic& topic : metadata.topics) {
             const std::string name = topic.name.value_or("");
             source_partitions_[name] = std::ssize(topic.partitions);
-            if (options_.whole_link && is_linked_topic(topic, settings_) &&
+            if (options_.whole_link && links::is_selected(topic, settings_) &&
                 std::ranges::count(link_.topics, name, &DescribedCopy::name) == 0)
                 out_.differences.push_back(name + ": the source has it, and the link does not");
         }

@@ -10,6 +10,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
 #include "kafka/records/batch.h"
+#include "link/sync_topics.h"
 
 namespace cli {
 namespace {
@@ -42,7 +43,7 @@ class SourceSurveyor {
         for (size_t i = 0; i < metadata.topics.size(); ++i) {
             const Topic& topic = metadata.topics[i];
             progress.tell("inspecting topics", static_cast<int>(100 * i / metadata.topics.size()));
-            if (is_linked_topic(topic, settings_)) out_.topics.push_back(inspect(topic));
+            if (links::is_selected(topic, settings_)) out_.topics.push_back(inspect(topic));
         }
         std::ranges::sort(out_.topics, {}, &SourceSurvey::Topic::name);
         ASSIGN_OR_RETURN(out_.groups, query([&] { return list_groups(source_); }));
@@ -145,12 +146,6 @@ class SourceSurveyor {
 };
 
 }  // namespace
-
-bool is_linked_topic(const Topic& topic, const config::LinkSettings& settings) {
-    const std::string name = topic.name.value_or("");
-    if (name == settings.schemas_topic) return true;
-    return !topic.is_internal && !name.starts_with("__") && settings.topics.matches(name);
-}
 
 bool has_linked_offsets(const ListedGroup& group, const config::LinkSettings& settings) {
     return settings.sync_groups && group.group_type != "share" &&

@@ -12,8 +12,7 @@
 // The facts that `moldau link check` judges. An empty optional could not be read.
 namespace cli {
 
-/// Whether a link with these settings copies the source's topic, or the group's offsets.
-bool is_linked_topic(const Topic&, const config::LinkSettings&);
+/// Whether a link with these settings copies the group's offsets.
 bool has_linked_offsets(const ListedGroup&, const config::LinkSettings&);
 
 struct SourceSurvey {

@@ -16,6 +16,7 @@ from tests.harness.nodes import healthy
 from tests.harness.ports import free_port
 from tests.harness.waiting import wait_until
 from tests.support import calls
+from tests.support.login import Login
 from tests.support.wire import Body, Connection
 
 KAFKA_SETTINGS = ("group.initial.rebalance.delay.ms=0\noffsets.topic.num.partitions=2\n"
@@ -112,3 +113,43 @@ def stored_batches(port: int, topic: str, partition: int = 0) -> list[bytes]:
                 if count > 0:
                     batches.append(data[:12] + data[16:12 + length])
                 offset, data = base_offset + last_delta + 1, data[12 + length:]
+
+
+def sync_status(cluster: Cluster, link: str, kind: str, to: int = 0) -> Any:
+    """An empty dict until the link's supervisor has reported that kind of sync."""
+    return next((row for row in link_status(cluster, link, to)["syncs"] if row["kind"] == kind), {})
+
+
+def wait_for_note(cluster: Cluster, link: str, kind: str, text: str, to: int = 0) -> None:
+    wait_until(lambda: text in (sync_status(cluster, link, kind, to).get("error") or ""), f"{kind} report '{text}'")
+
+
+def commit(connection: Connection, group: str, topic: str, offset: int, epoch: int = -1, metadata: str = "") -> None:
+    """Commits a position in partition 0 of a cluster with one broker, without being a member."""
+    def is_committed() -> bool:
+        connection.call(Body("FindCoordinator", 0).string(group))
+        response = connection.call(Body("OffsetCommit", 6).string(group).i32(-1).string("").array(
+            [topic], lambda b, t: b.string(t).array([0], lambda b, p: b.i32(p).i64(offset).i32(epoch).string(metadata))))
+        response.i32()
+        return bool(response.array(lambda a: (a.string(), a.array(lambda a: (a.i32(), a.i16())))) == [(topic, [(0, 0)])])
+
+    wait_until(is_committed, f"{group} commits")
+
+
+def position(connection: Connection, group: str, topic: str) -> tuple[int, int, str] | None:
+    """The offset, leader epoch and metadata in partition 0; None unless this broker has them."""
+    response = connection.call(Body("OffsetFetch", 5).string(group).array(
+        [topic], lambda b, t: b.string(t).array([0], Body.i32)))
+    response.i32()
+    topics = response.array(lambda a: (a.string(), a.array(lambda a: (a.i32(), a.i64(), a.i32(), a.string(), a.i16()))))
+    found = [(offset, epoch, text) for _, rows in topics for _, offset, epoch, text, _ in rows if offset >= 0]
+    return found[0] if found else None
+
+
+def properties_of(cluster: Cluster, user: str, password: str, file: pathlib.Path) -> pathlib.Path:
+    """Writes the client properties with which a user logs in to a secured cluster."""
+    admin = Login(cluster.folder / "client.properties")
+    text = (cluster.folder / "client.properties").read_text()
+    file.write_text(text.replace(f'"{admin.user}"', f'"{user}"').replace(admin.password, password)
+                    .replace(admin.mechanism, "SCRAM-SHA-256"))
+    return file

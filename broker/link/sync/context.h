@@ -1,0 +1,80 @@
+#pragma once
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/link/sync/report.h"
+#include "broker/network/kafka_client.h"
+#include "broker/requests/call.h"
+#include "broker/services.h"
+#include "config/link_options.h"
+#include "kafka/messages/sync_link.h"
+#include "kafka_client/cluster.h"
+#include "metadata/link.h"
+
+namespace broker::linking {
+
+/// Sends a call to a broker of the source, or of this cluster.
+using SendCall = std::function<void(base::BrokerId, kafka_client::Call)>;
+
+/// The two clusters of one link, as the parts of its supervisor use them. Lives on the shard of
+/// `local`. No callback runs inline, and none after it is destroyed.
+class SyncContext {
+  public:
+    using Rejections = std::vector<kafka::SyncLinkResponse::Rejection>;
+    using Applied = base::Function<void(base::Result<Rejections>)>;
+
+    SyncContext(Services&, Local&, KafkaClient& home, std::shared_ptr<const metadata::Link>,
+                config::LinkSettings, kafka_client::Settings source);
+
+    io::Shard& shard() const { return local_.shard; }
+    const metadata::Image& image() const { return *local_.image; }
+    /// As of image(); its last state if it has been deleted.
+    const metadata::Link& link();
+    const config::LinkSettings& settings() const { return settings_; }
+    const Settings& broker_settings() const { return services_.settings; }
+    SyncReport& report() { return report_; }
+
+    kafka_client::Cluster& source() { return source_; }
+    SendCall to_source();
+    /// The calls have a node's rights.
+    SendCall to_home();
+    /// The context for a handler's helper that acts with a node's rights.
+    CallPtr node_call() const;
+
+    /// Sends the requests to the controller in order, up to the first that fails. They are fenced
+    /// by the link's epoch at the time of this call. `done` runs once image() has their effects.
+    void apply(std::vector<kafka::SyncLinkRequest>, Applied done);
+
+    /// Wraps a callback, so that it is dropped if this object is gone.
+    template <class Callback>
+    auto guarded(Callback callback) const {
+        return [alive = std::weak_ptr(alive_),
+                callback = std::move(callback)](auto&&... arguments) mutable {
+            if (!alive.expired()) callback(std::forward<decltype(arguments)>(arguments)...);
+        };
+    }
+
+  private:
+    struct Application;
+
+    void send_home(base::BrokerId, kafka_client::Call);
+    void apply_next(const std::shared_ptr<Application>&);
+
+    Services& services_;
+    Local& local_;
+    KafkaClient& home_;
+    std::shared_ptr<const metadata::Link> link_;
+    const config::LinkSettings settings_;
+    SyncReport report_;
+    kafka_client::Cluster source_;
+    std::map<base::BrokerId, std::vector<std::shared_ptr<KafkaClient::Connection>>> idle_;
+    const std::shared_ptr<const bool> alive_ = std::make_shared<const bool>(true);
+};
+
+/// "TOPIC_AUTHORIZATION_FAILED", with the message if there is one.
+std::string error_text(kafka::ErrorCode, const std::optional<std::string>& message = {});
+
+}  // namespace broker::linking

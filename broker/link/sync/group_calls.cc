@@ -1,0 +1,135 @@
+#include "broker/link/sync/group_calls.h"
+
+#include <utility>
+
+#include "kafka/messages/offset_fetch.h"
+
+namespace broker::linking {
+
+namespace {
+
+using GroupNames = std::vector<std::string>;
+using PositionsReply = base::Result<kafka_client::Reply<kafka::OffsetFetchResponse>>;
+
+constexpr size_t kGroupsPerFetch = 200;
+constexpr size_t kMaxGroupCalls = 16;
+/// Later versions identify topics by their ids, which differ between the clusters.
+constexpr kafka::Versions kFetchManyGroups{8, 9};
+constexpr kafka::Versions kFetchOneGroup{2, 7};
+
+void add_positions(const std::string& group, kafka::ErrorCode error, const auto& topics,
+                   FetchedPositions& to) {
+    links::Positions positions;
+    for (const auto& topic : topics)
+        for (const auto& row : topic.partitions) {
+            const bool unstable = row.error_code == kafka::ErrorCode::unstable_offset_commit;
+            if (!unstable && row.error_code != kafka::ErrorCode::none) error = row.error_code;
+            if (unstable || row.committed_offset >= 0)
+                positions[{topic.name, row.partition_index}] = {
+                    row.committed_offset, row.committed_leader_epoch, row.metadata.value_or(""),
+                    unstable};
+        }
+    // A group that was deleted since it was listed has no positions.
+    if (error == kafka::ErrorCode::none || error == kafka::ErrorCode::group_id_not_found)
+        to.groups[group] = std::move(positions);
+    else to.errors.add("positions can't be read (" + error_text(error) + ")", group);
+}
+
+void add_call_error(const base::Status& error, const GroupNames& groups, FetchedPositions& to) {
+    const std::string reason = "positions can't be read (" + base::message(error) + ")";
+    for (const std::string& group : groups) to.errors.add(reason, group);
+}
+
+struct PositionsBatch {
+    SendCall send;
+    base::BrokerId coordinator;
+    GroupNames groups;
+    bool require_stable = false;
+    FetchedPositions* to = nullptr;
+};
+
+/// For brokers before Kafka 3.0.
+void fetch_one_by_one(const std::shared_ptr<const PositionsBatch>& batch, Continuation done) {
+    const auto fetch = [batch](size_t i, Continuation next) {
+        auto on_reply = [batch, i, next = std::move(next)](const PositionsReply& reply) mutable {
+            const std::string& group = batch->groups[i];
+            if (!reply.ok()) add_call_error(reply.status(), {group}, *batch->to);
+            else
+                add_positions(group, reply->response.error_code, reply->response.topics,
+                              *batch->to);
+            next();
+        };
+        kafka::OffsetFetchRequest request{.group_id = batch->groups[i],
+                                          .topics = std::nullopt,
+                                          .require_stable = batch->require_stable};
+        batch->send(batch->coordinator,
+                    kafka_client::make_call<kafka::OffsetFetchResponse>(
+                        std::move(request), std::move(on_reply), {.versions = kFetchOneGroup}));
+    };
+    for_each_async(batch->groups.size(), kGroupsPerFetch, fetch, std::move(done));
+}
+
+void fetch_batch(const std::shared_ptr<const PositionsBatch>& batch, Continuation done) {
+    kafka::OffsetFetchRequest request{.require_stable = batch->require_stable};
+    for (const std::string& group : batch->groups)
+        request.groups.push_back({.group_id = group, .topics = std::nullopt});
+    auto on_reply = [batch, done = std::move(done)](const PositionsReply& reply) mutable {
+        if (absl::IsUnimplemented(reply.status())) return fetch_one_by_one(batch, std::move(done));
+        if (!reply.ok()) add_call_error(reply.status(), batch->groups, *batch->to);
+        else
+            for (const auto& row : reply->response.groups)
+                add_positions(row.group_id, row.error_code, row.topics, *batch->to);
+        done();
+    };
+    batch->send(batch->coordinator,
+                kafka_client::make_call<kafka::OffsetFetchResponse>(
+                    std::move(request), std::move(on_reply), {.versions = kFetchManyGroups}));
+}
+
+}  // namespace
+
+void list_groups(const SendCall& send, std::vector<base::BrokerId> brokers, ListedGroups& to,
+                 Continuation done) {
+    using Response = kafka::ListGroupsResponse;
+    const size_t count = brokers.size();
+    auto list = [send, brokers = std::move(brokers), &to](size_t i, Continuation next) {
+        auto on_reply = [broker = brokers[i], &to, next = std::move(next)](
+                            const base::Result<kafka_client::Reply<Response>>& reply) mutable {
+            std::string error = base::message(reply.status());
+            if (reply.ok()) {
+                for (const auto& row : reply->response.groups)
+                    to.groups[row.group_id] = {row, broker};
+                if (reply->response.error_code != kafka::ErrorCode::none)
+                    error = error_text(reply->response.error_code);
+            }
+            if (!error.empty())
+                to.errors.add("groups can't be listed (" + error + ")",
+                              "broker " + std::to_string(broker.value));
+            next();
+        };
+        send(brokers[i],
+             kafka_client::make_call<Response>(kafka::ListGroupsRequest{}, std::move(on_reply)));
+    };
+    for_each_async(count, count, std::move(list), std::move(done));
+}
+
+void fetch_positions(const SendCall& send, const GroupsByCoordinator& groups, bool require_stable,
+                     FetchedPositions& to, Continuation done) {
+    std::vector<std::shared_ptr<PositionsBatch>> batches;
+    for (const auto& [coordinator, names] : groups)
+        for (size_t i = 0; i < names.size(); ++i) {
+            if (i % kGroupsPerFetch == 0)
+                batches.push_back(std::make_shared<PositionsBatch>(
+                    PositionsBatch{send, coordinator, {}, require_stable, &to}));
+            batches.back()->groups.push_back(names[i]);
+        }
+    const size_t count = batches.size();
+    for_each_async(
+        count, kMaxGroupCalls,
+        [batches = std::move(batches)](size_t i, Continuation next) {
+            fetch_batch(batches[i], std::move(next));
+        },
+        std::move(done));
+}
+
+}  // namespace broker::linking

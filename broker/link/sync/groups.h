@@ -1,0 +1,42 @@
+#pragma once
+#include <memory>
+#include <string>
+
+#include "broker/link/sync/context.h"
+#include "broker/link/sync/task.h"
+#include "link/promotion.h"
+#include "link/sync_positions.h"
+
+namespace broker::linking {
+
+/// Commits the positions of the source's groups here, by the rules of links::PositionSync.
+class GroupSync {
+  public:
+    using Done = base::Function<void(bool succeeded)>;
+
+    explicit GroupSync(SyncContext&);
+
+    void run(Done);
+    /// Of the last run.
+    const links::SyncedPositions& outcome() const { return outcome_; }
+
+  private:
+    struct Round;
+    using RoundPtr = std::shared_ptr<Round>;
+
+    // The steps of a round, in order.
+    void select_copies(Round&, const kafka::MetadataResponse& source);
+    void read_source(const RoundPtr&, const kafka::MetadataResponse& source);
+    void read_ends(const RoundPtr&);
+    void read_home(const RoundPtr&);
+    void read_home_groups(const RoundPtr&);
+    void commit_all(const RoundPtr&);
+    void commit(const RoundPtr&, kafka::OffsetCommitRequest, Continuation done);
+    void finish(Round&);
+
+    SyncContext& context_;
+    links::PositionSync positions_;
+    links::SyncedPositions outcome_;
+};
+
+}  // namespace broker::linking

@@ -1,0 +1,121 @@
+#include "link/sync_rights.h"
+
+#include <string>
+#include <utility>
+
+#include "controller/decisions/security.h"
+#include "security/rights/acls.h"
+
+namespace links {
+
+namespace {
+
+using SyncRequests = std::vector<kafka::SyncLinkRequest>;
+
+constexpr size_t kRightsPerRequest = 2000;
+
+/// Appends the rows to requests of their own.
+template <class Row>
+void add_in_batches(std::vector<Row> rows, std::vector<Row> kafka::SyncLinkRequest::*list,
+                    SyncRequests& requests) {
+    for (size_t i = 0; i < rows.size(); ++i) {
+        if (i % kRightsPerRequest == 0) requests.emplace_back();
+        (requests.back().*list).push_back(std::move(rows[i]));
+    }
+}
+
+kafka::CreateAclsRequest::AclCreation acl_row(const rights::Acl& acl) {
+    return {.resource_type = static_cast<int8_t>(acl.pattern.type),
+            .resource_name = acl.pattern.name,
+            .resource_pattern_type = static_cast<int8_t>(acl.pattern.kind),
+            .principal = acl.principal,
+            .host = acl.host,
+            .operation = static_cast<int8_t>(acl.operation),
+            .permission_type = static_cast<int8_t>(acl.permission)};
+}
+
+std::vector<kafka::QuotaEntityPart> entity_parts(const rights::QuotaEntity& entity) {
+    std::vector<kafka::QuotaEntityPart> parts;
+    const auto add = [&parts](const char* type, const std::optional<std::string>& name) {
+        if (name) parts.push_back({type, name->empty() ? std::nullopt : name});
+    };
+    add("user", entity.user);
+    add("client-id", entity.client_id);
+    add("ip", entity.ip);
+    return parts;
+}
+
+std::string entity_text(const std::vector<kafka::QuotaEntityPart>& parts) {
+    std::string text;
+    for (const auto& part : parts)
+        text += (text.empty() ? "" : " ") + part.entity_type + "=" +
+                part.entity_name.value_or("<default>");
+    return text;
+}
+
+}  // namespace
+
+void add_described_acls(const kafka::DescribeAclsResponse& response, std::set<rights::Acl>& to) {
+    for (const auto& resource : response.resources)
+        for (const auto& entry : resource.acls)
+            to.insert({.pattern = {static_cast<rights::ResourceType>(resource.resource_type),
+                                   resource.resource_name,
+                                   static_cast<rights::PatternType>(resource.pattern_type)},
+                       .principal = entry.principal,
+                       .host = entry.host,
+                       .operation = static_cast<rights::Operation>(entry.operation),
+                       .permission = static_cast<rights::Permission>(entry.permission_type)});
+}
+
+SyncRequests acl_changes(const metadata::Image& image, const metadata::Link& link,
+                         const std::set<rights::Acl>& source) {
+    struct Rows {
+        std::vector<kafka::CreateAclsRequest::AclCreation> denying, allowing;
+
+        void add(const rights::Acl& acl) {
+            (acl.permission == rights::Permission::deny ? denying : allowing)
+                .push_back(acl_row(acl));
+        }
+    };
+    Rows added, removed;
+    for (const rights::Acl& acl : source)
+        if (!rights::validation_error(acl).empty() || !image.acls()->contains(acl)) added.add(acl);
+    for (const rights::Acl& acl : link.rights->acls)
+        if (!source.contains(acl)) removed.add(acl);
+    SyncRequests requests;
+    add_in_batches(std::move(added.denying), &kafka::SyncLinkRequest::added_acls, requests);
+    add_in_batches(std::move(removed.allowing), &kafka::SyncLinkRequest::removed_acls, requests);
+    add_in_batches(std::move(added.allowing), &kafka::SyncLinkRequest::added_acls, requests);
+    add_in_batches(std::move(removed.denying), &kafka::SyncLinkRequest::removed_acls, requests);
+    return requests;
+}
+
+SyncRequests quota_changes(
+    const metadata::Image& image, const metadata::Link& link,
+    const std::vector<kafka::DescribeClientQuotasResponse::EntryData>& source, Notes& left_out) {
+    std::vector<kafka::SyncLinkRequest::Quota> changes;
+    auto obsolete = link.rights->quotas;
+    for (const auto& entry : source) {
+        const auto entity = controller::quota_entity_of(entry.entity);
+        for (const auto& value : entry.values) {
+            const auto quota = rights::quota(value.key);
+            const std::string subject = value.key + " of " + entity_text(entry.entity);
+            if (!quota || !entity) {
+                left_out.add("quotas that Moldau does not have are left out", subject);
+                continue;
+            }
+            const bool owned = obsolete.erase({*quota, *entity}) > 0;
+            const auto current = image.quotas()->of(*quota, *entity);
+            if (current == value.value) continue;
+            if (current && !owned) left_out.add("quotas that were set here are kept", subject);
+            else changes.push_back({entry.entity, value.key, value.value, false});
+        }
+    }
+    for (const auto& [quota, entity] : obsolete)
+        changes.push_back({entity_parts(entity), std::string(rights::name(quota)), 0, true});
+    SyncRequests requests;
+    add_in_batches(std::move(changes), &kafka::SyncLinkRequest::quotas, requests);
+    return requests;
+}
+
+}  // namespace links

@@ -1,0 +1,27 @@
+// Decides which ACLs and quotas a link adds, changes and removes. It changes and removes only those
+// that it has created.
+#pragma once
+#include <set>
+#include <vector>
+
+#include "kafka/messages/describe_acls.h"
+#include "kafka/messages/describe_client_quotas.h"
+#include "kafka/messages/sync_link.h"
+#include "link/notes.h"
+#include "metadata/link.h"
+
+namespace links {
+
+void add_described_acls(const kafka::DescribeAclsResponse&, std::set<rights::Acl>& to);
+
+/// The requests must be applied in order, and none after one that has failed. No state in between
+/// allows what both the old and the new ACLs deny.
+std::vector<kafka::SyncLinkRequest> acl_changes(const metadata::Image&, const metadata::Link&,
+                                                const std::set<rights::Acl>& source);
+
+/// Quotas that can't be copied are added to `left_out`.
+std::vector<kafka::SyncLinkRequest> quota_changes(
+    const metadata::Image&, const metadata::Link&,
+    const std::vector<kafka::DescribeClientQuotasResponse::EntryData>& source, Notes& left_out);
+
+}  // namespace links

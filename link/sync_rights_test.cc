@@ -1,0 +1,88 @@
+#include "link/sync_rights.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "link/sync_fixture.h"
+
+namespace links {
+namespace {
+
+class RightsSyncTest : public testing::Test, protected SyncFixture {
+  protected:
+    static constexpr auto rate = rights::Quota::producer_byte_rate;
+
+    static rights::Acl acl(const std::string& user,
+                           rights::Permission permission = rights::Permission::allow) {
+        return {{rights::ResourceType::topic, "orders"},
+                "User:" + user,
+                "*",
+                rights::Operation::read,
+                permission};
+    }
+    void store(const rights::Acl& acl, bool by_link) {
+        cluster.replay({metadata::acl_record(acl)});
+        if (by_link) cluster.replay({metadata::link_acl_record("old", acl, true)});
+    }
+    void store(const rights::QuotaEntity& entity, double value, bool by_link) {
+        cluster.replay({metadata::quota_record(rate, entity, value)});
+        if (by_link) cluster.replay({metadata::link_quota_record("old", rate, entity, true)});
+    }
+    std::vector<std::string> changes(const std::set<rights::Acl>& source) const {
+        std::vector<std::string> out;
+        for (const auto& request : acl_changes(image(), link(), source)) {
+            for (const auto& row : request.added_acls) out.push_back("+" + row.principal);
+            for (const auto& row : request.removed_acls) out.push_back("-" + row.principal);
+        }
+        return out;
+    }
+};
+
+TEST_F(RightsSyncTest, RemovesOnlyTheAclsThatTheLinkCreated) {
+    store(acl("ours"), false);
+    store(acl("both"), false);
+    store(acl("copied"), true);
+    store(acl("revoked"), true);
+    EXPECT_THAT(changes({acl("both"), acl("copied"), acl("new")}),
+                testing::ElementsAre("-User:revoked", "+User:new"));
+}
+
+TEST_F(RightsSyncTest, NoStepBetweenTwoSetsOfAclsAllowsMoreThanEither) {
+    constexpr auto deny = rights::Permission::deny;
+    store(acl("old-allow"), true);
+    store(acl("old-deny", deny), true);
+    EXPECT_THAT(changes({acl("new-allow"), acl("new-deny", deny)}),
+                testing::ElementsAre("+User:new-deny", "-User:old-allow", "+User:new-allow",
+                                     "-User:old-deny"));
+}
+
+TEST_F(RightsSyncTest, LeavesAnAclOfAnUnknownTypeForTheControllerToReject) {
+    rights::Acl foreign = acl("ann");
+    foreign.pattern.type = static_cast<rights::ResourceType>(77);
+    EXPECT_THAT(changes({foreign}), testing::ElementsAre("+User:ann"));
+}
+
+TEST_F(RightsSyncTest, ChangesAndRemovesOnlyTheQuotasThatTheLinkCreated) {
+    store({.user = "ours"}, 1, false);
+    store({.user = "changed"}, 1, true);
+    store({.user = "same"}, 2, true);
+    store({.user = "", .client_id = "gone"}, 1, true);
+    std::vector<kafka::DescribeClientQuotasResponse::EntryData> source;
+    for (const char* user : {"ours", "changed", "same"})
+        source.push_back({{{"user", user}}, {{"producer_byte_rate", 2}}});
+    source.push_back({{{"user", "ann"}}, {{"vendor_rate", 2}}});
+    Notes left_out;
+    const auto requests = quota_changes(image(), link(), source, left_out);
+    using Quota = kafka::SyncLinkRequest::Quota;
+    ASSERT_EQ(requests.size(), 1U);
+    EXPECT_EQ(
+        requests.front().quotas,
+        (std::vector<Quota>{
+            {{{"user", "changed"}}, "producer_byte_rate", 2, false},
+            {{{"user", std::nullopt}, {"client-id", "gone"}}, "producer_byte_rate", 0, true}}));
+    EXPECT_THAT(left_out.text(), testing::HasSubstr("kept: producer_byte_rate of user=ours"));
+    EXPECT_THAT(left_out.text(), testing::HasSubstr("left out: vendor_rate of user=ann"));
+}
+
+}  // namespace
+}  // namespace links

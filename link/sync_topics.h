@@ -1,0 +1,71 @@
+// Decides which topics a link creates, grows and reconfigures.
+#pragma once
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "config/link_options.h"
+#include "kafka/messages/describe_configs.h"
+#include "kafka/messages/metadata.h"
+#include "kafka/messages/sync_link.h"
+#include "link/notes.h"
+#include "metadata/link.h"
+
+namespace links {
+
+using SourceTopicRow = kafka::MetadataResponse::MetadataResponseTopic;
+using SourceConfigs = std::vector<kafka::DescribeConfigsResponse::DescribeConfigsResourceResult>;
+
+/// Whether a link with these settings copies the source's topic.
+bool is_selected(const SourceTopicRow&, const config::LinkSettings&);
+
+/// Whether the source's topic is the one that `copy` was made of, as far as ids and partition
+/// counts can show.
+bool is_origin_of(const SourceTopicRow&, const metadata::Topic& copy);
+
+struct SelectedTopic {
+    std::string name;
+    base::TopicId source_id;
+    int32_t partitions = 0;
+    std::shared_ptr<const metadata::Topic> copy;  // null: it is to be created
+    bool holds_schemas = false;                   // it becomes, or is, our registry's topic
+};
+
+struct TopicSelection {
+    std::vector<SelectedTopic> topics;
+    std::vector<kafka::SyncLinkRequest::Transition> deletions;
+    /// Topics that the link should copy but can't, and copies that it can't update.
+    NotesByTopic problems;
+};
+
+/// Compares the source's topics with ours.
+class TopicSelector {
+  public:
+    /// One broker's metadata can be stale, so a copy's origin counts as deleted only once it has
+    /// been missing for this long.
+    static constexpr base::InstantMs deletion_delay_ms = 3000;
+
+    /// `source` lists all topics that the link may describe.
+    TopicSelection select(const metadata::Image&, const metadata::Link&,
+                          const config::LinkSettings&, const kafka::MetadataResponse& source,
+                          base::InstantMs now);
+
+  private:
+    std::map<base::TopicId, base::InstantMs> missing_since_;
+};
+
+/// Whether topic_change() uses the source's configs.
+bool needs_configs(const SelectedTopic&, const config::LinkSettings&);
+
+/// The change that brings a topic up to date; nullopt if there is none. `configs` is null if the
+/// source did not describe them: a copy then only grows, and none is created, because our default
+/// retention could delete its records. Options that can't be copied are added to `left_out`.
+std::optional<kafka::SyncLinkRequest::Topic> topic_change(const SelectedTopic&,
+                                                          const SourceConfigs* configs,
+                                                          const config::LinkSettings&,
+                                                          Notes& left_out);
+
+}  // namespace links
