@@ -15,7 +15,7 @@ moldau_library(replication
 moldau_test(replication_test
     SOURCES
         cleaning_test.cc delayed_fetches_test.cc delayed_writes_test.cc log_dir_test.cc partition_peers_test.cc partition_producers_test.cc
-        partition_set_aside_test.cc partition_test.cc partition_transactions_test.cc partitions_test.cc
+        partition_copy_test.cc partition_set_aside_test.cc partition_test.cc partition_transactions_test.cc partitions_test.cc
         placement_test.cc removals_test.cc scrub_test.cc set_aside/file_test.cc set_aside/files_test.cc
         dir_moves_test.cc dir_plan_test.cc sync_pace_test.cc sync_queue_test.cc unknown_producers_test.cc
     DEPS replication records

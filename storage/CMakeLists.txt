@@ -27,7 +27,7 @@ moldau_test(storage_test
         journal/damage_test.cc journal/frame_test.cc journal/journal_test.cc journal/loss_test.cc
         journal/space_test.cc large_snapshots_test.cc lineage_test.cc log_pieces_test.cc log_test.cc
         log_transactions_test.cc lost_records_test.cc producer_states_test.cc producers_test.cc recovery_test.cc
-        log_move_test.cc retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
+        log_copy_test.cc log_move_test.cc retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
     DEPS storage)
 
 moldau_test(log_sim
