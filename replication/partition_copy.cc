@@ -79,6 +79,13 @@ void Partition::end_copy(std::chrono::milliseconds timeout, EndCopyDone done) {
     if (copy_mode_ != CopyMode::stopping)
         return done(kafka::Error{kafka::ErrorCode::invalid_request, "the copy is not stopping"});
     if (const auto refused = refuse(Acks::all, 0)) return done(*refused);
+    // A follower that has not attached may have a longer log, and could be elected with it.
+    const auto has_attached = [this](base::BrokerId id) {
+        return id == replica_.row().leader || replica_.attached(id);
+    };
+    if (!std::ranges::all_of(replica_.maximal_isr(), has_attached))
+        return done(kafka::Error{kafka::ErrorCode::not_enough_replicas,
+                                 "an in-sync replica does not follow yet"});
     const base::Offset before = log_->end();
     auto end = log_->copy().finish(leader_epoch(), io::wall_clock());
     const base::Offset last = log_->end() - 1;

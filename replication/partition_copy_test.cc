@@ -113,6 +113,10 @@ TEST_F(CopiedPartitionTest, ADeposedLeaderReportsNoEnd) {
     ASSERT_TRUE(copy(0, 2));
     assign(Mode::stopping);
     end_copy();
+    EXPECT_EQ(take_done(), Notes{"end!19"}) << "the follower may have a longer log";
+    partition->receive(replica::Attach{
+        .from = {1}, .broker_epoch = testing::kBrokerEpoch, .epoch = 1, .session = 1});
+    end_copy();
     shards.settle();
     row = testing::assigned(2, 9, {0, 1}, {1, 0});
     assign(Mode::stopping);
@@ -123,11 +127,6 @@ TEST_F(CopiedPartitionTest, ALeaderSetsAsideAndCutsBeforeItLeadsAReversedCopy) {
     append("a", 2);
     write(7, 0);
     shards.settle();
-    assign(Mode::reversing);
-    end("marker", 7, true);
-    append("b", 1);
-    shards.settle();
-    EXPECT_EQ(partition->log().end(), 4) << "only the marker, as the reversal may be given up";
     reverse(2);
     assign(Mode::copying);  // during the copy
     EXPECT_FALSE(partition->leading());

@@ -351,6 +351,19 @@ TEST_F(PromotedLogTest, AnUncleanLeaderAbortsWhatIsStillOpen) {
     expect_only_own_producers(*replicate());
 }
 
+TEST_F(PromotedLogTest, AFormerLeaderForgetsWhatAnUncleanOneHadCopied) {
+    promote();
+    ASSERT_EQ(log->truncate_to(log->end()), base::ok());
+    Options copied = idempotent(1, 0);
+    copied.leader_epoch = epoch - 1;
+    const auto own = at(8, {{"g", "1"}}, {.leader_epoch = ++epoch});
+    ASSERT_EQ(log->append_replicated(joined({at(7, {{"f", "1"}}, copied), own}), epoch, now),
+              base::ok());
+    EXPECT_EQ(verdict(*log, 1, 0), "new");
+    restart();
+    EXPECT_EQ(verdict(*log, 1, 0), "new");
+}
+
 TEST_F(PromotedLogTest, AReversalLeavesOpenTransactionsToTheNewSource) {
     config.cleanup_compact = false;
     log->set_config(config);

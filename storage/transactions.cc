@@ -41,6 +41,8 @@ bool UnreplicatedMarkers::valid(const std::vector<Entry>& entries) {
 void record_batch(Producers& producers, EndedTransactions& ended, const kafka::BatchView& batch,
                   base::TimestampMs now) {
     if (!batch.has_producer()) return;
+    // An unclean leader had copied more than this replica, which has to forget these as well.
+    if (batch.leader_epoch() < producers.promotion_epoch()) producers = producers.promoted(-1);
     if (!batch.control()) {
         producers.record(claim_of(batch), place_of(batch), now);
         return;

@@ -3,8 +3,30 @@
 #include <algorithm>
 
 #include "metadata/features.h"
+#include "metadata/link.h"
 
 namespace broker {
+
+namespace {
+
+replica::Copy::Mode copy_mode(base::CopyState state) {
+    using Mode = replica::Copy::Mode;
+    if (state == base::CopyState::writable) return Mode::writable;
+    if (state == base::CopyState::stopping) return Mode::stopping;
+    return state == base::CopyState::draining ? Mode::draining : Mode::copying;
+}
+
+replica::Copy assigned_copy(const metadata::Topic& topic, base::PartitionIndex index) {
+    if (!topic.copy) return {};
+    const auto& partition = metadata::copied_partition(topic, index);
+    return {.mode = copy_mode(topic.copy->state),
+            .link = topic.copy->link,
+            .promotion_epoch = partition.promotion_epoch,
+            .reversal_epoch = partition.reversal_epoch,
+            .reversal_offset = partition.reversal_offset};
+}
+
+}  // namespace
 
 bool has_replica(const metadata::Partition& p, base::BrokerId broker) {
     return std::ranges::find(p.replicas, broker) != p.replicas.end();
@@ -25,6 +47,7 @@ replica::Assignment assignment(const metadata::Image& image, const config::Confi
                .corrupt = p.corrupt_replicas,
                .recovery_epoch = p.last_recovery.epoch};
     for (const auto& report : p.log_reports) out.row.reported.push_back(report.broker);
+    out.copy = assigned_copy(topic, p.index);
     out.log_reports = metadata::log_reports_served(image);
     out.min_isr = config::min_isr(configs, topic.name, p.max_min_isr());
     const auto know = [&](base::BrokerId id) {

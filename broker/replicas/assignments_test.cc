@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "metadata/link.h"
+#include "metadata/link_records.h"
 #include "metadata/records.h"
 
 namespace broker {
@@ -62,6 +64,23 @@ TEST_F(AssignmentsTest, AllOfItIsOfOneImage) {
     EXPECT_EQ(got.brokers.at({1}).epoch, image->broker({1})->epoch);
     EXPECT_TRUE(got.brokers.at({1}).active);
     EXPECT_FALSE(got.brokers.at({3}).active);
+}
+
+TEST_F(AssignmentsTest, APausedCopyIsReadOnlyAndKeepsItsEpochs) {
+    const metadata::Link link{.name = "old", .id = {3, 4}};
+    decide(
+        {metadata::link_record(link),
+         metadata::copy_record(kAssignedTopic, {link.name, link.id, {}, base::CopyState::paused}),
+         metadata::copied_partition_record(kAssignedTopic, 0,
+                                           {.reversal_epoch = 3, .reversal_offset = 70})});
+    const config::Configs statics;
+    const config::ConfigView configs(*image, kAssignee, statics);
+    const auto topic = image->topic(kAssignedTopic);
+    const auto got = assignment(*image, configs, *topic, *topic->partition(0), kAssignee).copy;
+    EXPECT_EQ(got.mode, replica::Copy::Mode::copying);
+    EXPECT_EQ(got.link, "old");
+    EXPECT_EQ(got.reversal_epoch, 3);
+    EXPECT_EQ(got.reversal_offset, 70);
 }
 
 TEST_F(AssignmentsTest, AChangedBrokerConcernsThePartitionsOfWhichItHasAReplica) {
