@@ -12,5 +12,6 @@ moldau_library(config
 moldau_test(config_test
     SOURCES
         differences_test.cc environment_test.cc migration_test.cc options_doc_test.cc properties_test.cc
+        link_options_test.cc
         group_settings_test.cc security_options_test.cc server_properties_test.cc templates_test.cc voters_test.cc
     DEPS config)

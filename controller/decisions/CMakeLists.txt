@@ -15,9 +15,10 @@ moldau_library(link_decisions
 moldau_test(controller_test
     SOURCES
         brokers_test.cc configs_test.cc drains_test.cc elections_test.cc features_test.cc liveness_test.cc
+        links_test.cc
         log_election_test.cc log_reports_test.cc mutation_quotas_test.cc partitions_test.cc placement_test.cc
         reassignments_test.cc rebalance_test.cc registry_topic_test.cc security_test.cc tokens_test.cc topics_test.cc
-    DEPS decisions)
+    DEPS decisions link_decisions)
 
 add_executable(decisions_bench decisions_bench.cc)
 target_link_libraries(decisions_bench PRIVATE moldau_decisions benchmark::benchmark)

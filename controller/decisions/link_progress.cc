@@ -50,13 +50,13 @@ kafka::DescribeLinksResponse LinkProgress::describe(const metadata::Image& image
     kafka::DescribeLinksResponse out;
     for (const auto& [name, link] : image.links())
         if (!request.name || name == *request.name)
-            out.links.push_back(describe(image, *link, now));
+            out.links.push_back(describe_link(image, *link, now));
     return out;
 }
 
-kafka::DescribeLinksResponse::Link LinkProgress::describe(const metadata::Image& image,
-                                                          const metadata::Link& link,
-                                                          base::InstantMs now) const {
+kafka::DescribeLinksResponse::Link LinkProgress::describe_link(const metadata::Image& image,
+                                                               const metadata::Link& link,
+                                                               base::InstantMs now) const {
     kafka::DescribeLinksResponse::Link out{
         .name = link.name,
         .source_cluster_id = link.source_cluster_id,
@@ -81,14 +81,13 @@ kafka::DescribeLinksResponse::Link LinkProgress::describe(const metadata::Image&
                               .since_ms = topic->copy->since_ms,
                               .drain_error = topic->copy->drain.error});
         for (const auto& p : topic->partitions)
-            out.topics.back().partitions.push_back(describe(*topic, *p, now));
+            out.topics.back().partitions.push_back(describe_partition(*topic, *p, now));
     }
     return out;
 }
 
-kafka::DescribeLinksResponse::Partition LinkProgress::describe(const metadata::Topic& topic,
-                                                               const metadata::Partition& p,
-                                                               base::InstantMs now) const {
+kafka::DescribeLinksResponse::Partition LinkProgress::describe_partition(
+    const metadata::Topic& topic, const metadata::Partition& p, base::InstantMs now) const {
     const auto& copied = metadata::copied_partition(topic, p.index);
     kafka::DescribeLinksResponse::Partition out{.index = p.index,
                                                 .leader = p.leader.value,

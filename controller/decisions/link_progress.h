@@ -37,11 +37,11 @@ class LinkProgress {
     };
 
     void prune(const metadata::Image&, base::InstantMs now);
-    kafka::DescribeLinksResponse::Link describe(const metadata::Image&, const metadata::Link&,
-                                                base::InstantMs now) const;
-    kafka::DescribeLinksResponse::Partition describe(const metadata::Topic&,
-                                                     const metadata::Partition&,
+    kafka::DescribeLinksResponse::Link describe_link(const metadata::Image&, const metadata::Link&,
                                                      base::InstantMs now) const;
+    kafka::DescribeLinksResponse::Partition describe_partition(const metadata::Topic&,
+                                                               const metadata::Partition&,
+                                                               base::InstantMs now) const;
 
     std::map<base::TopicPartition, PartitionReport> partitions_;
     std::map<base::Uuid, std::map<std::string, SyncReport>> syncs_;  // by link id and part

@@ -1,4 +1,4 @@
-// What a link's supervisor has found at the source.
+// Applies the topics, rights and transitions that a link's supervisor sends.
 #include <algorithm>
 #include <map>
 #include <utility>

@@ -1,4 +1,4 @@
-// What operators do with links.
+// The operator's changes of a link and its topics.
 #include "controller/decisions/links.h"
 
 #include <algorithm>
@@ -131,6 +131,10 @@ std::optional<Error> LinkChange::set_options() {
     auto options = link_options_after(old_.get(), request_);
     if (!options) return options.error();
     link_.options = *std::move(options);
+    // A partition that appears later, or whose leader changes, must not start at its end of then.
+    if (const auto start = link_.options.find("start");
+        start != link_.options.end() && start->second == "latest")
+        start->second = std::to_string(now_);
     if (old_ && link_.options == old_->options && link_.state == old_->state) return std::nullopt;
     ++link_.epoch;
     write_link();
@@ -138,11 +142,11 @@ std::optional<Error> LinkChange::set_options() {
 }
 
 std::optional<Error> LinkChange::remove() {
-    for (const auto& topic : metadata::topics_of(image_, link_))
-        if (metadata::is_read_only_copy(*topic))
-            return not_in_this_state("topic " + topic->name +
-                                     " is still a read-only copy of link " + link_.name +
-                                     ": promote it, fail it over, or pause and delete it");
+    const auto topics = metadata::topics_of(image_, link_);
+    const auto is_read_only = [](const auto& topic) { return metadata::is_read_only_copy(*topic); };
+    if (const auto copy = std::ranges::find_if(topics, is_read_only); copy != topics.end())
+        return not_in_this_state("topic " + (*copy)->name + " is still a read-only copy of link " +
+                                 link_.name + ": promote it, fail it over, or pause and delete it");
     decision_.records.push_back(metadata::remove_link_record(link_.name));
     return std::nullopt;
 }

@@ -7,3 +7,5 @@ moldau_test(controller_decisions_sim
     SOURCES decisions_sim.cc decisions_sim_checks.cc decisions_sim_test.cc
     DEPS decisions sim_tests
     LABELS sim)
+
+add_subdirectory(links)

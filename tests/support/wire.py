@@ -84,6 +84,8 @@ APIS = {
     "DescribeShareGroupOffsets": (90, range(0, 2), 0),
     "AlterShareGroupOffsets": (91, range(0, 1), 0),
     "DeleteShareGroupOffsets": (92, range(0, 1), 0),
+    "AlterLink": (20000, range(0, 1), 0),
+    "DescribeLinks": (20001, range(0, 1), 0),
 }
 
 

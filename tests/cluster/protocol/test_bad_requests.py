@@ -416,6 +416,8 @@ EMPTY = {
                      "DeleteShareGroupState", "ReadShareGroupStateSummary", "AlterShareGroupOffsets",
                      "DeleteShareGroupOffsets"], lambda b: b.string("group").array([])),
     "DescribeShareGroupOffsets": lambda b: b.array([]),
+    "AlterLink": lambda b: b.string("link").i8(3).string("").array([]).array([]).i32(1).array([]).i8(0),
+    "DescribeLinks": lambda b: b.string(None),
     "AddRaftVoter": lambda b: (b.string(None).i32(1000, 7).raw(bytes(16)).array([]),
                                b.since(1).i8(1)),
     "RemoveRaftVoter": lambda b: b.string(None).i32(7).raw(bytes(16)),

@@ -224,6 +224,8 @@ def cluster_rows(topic: Topic) -> list[KafkaRow]:
         row("DescribeQuorum", 0, "describe cluster", ([("__cluster_metadata", [(0,)])],), ""),
         row("UpdateFeatures", 0, "alter cluster", (TIMEOUT_MS, [("no.such.feature", i16(1), i8(0))]), "i"),
         row("UnregisterBroker", 0, "alter cluster", (99,), "i"),
+        row("AlterLink", 0, "alter cluster", ("no-such-link", i8(3), "", [], [], 1, [], i8(0)), "i"),
+        row("DescribeLinks", 0, "describe cluster", (None,), "i"),
         row("AddRaftVoter", 0, "alter cluster", (None, 1000, *voter, []), "i"),
         row("RemoveRaftVoter", 0, "alter cluster", (None, *voter), "i"),
         row("DescribeAcls", 1, "describe cluster", acl, "i"),
