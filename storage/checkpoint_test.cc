@@ -143,6 +143,18 @@ TEST(ProducerSnapshot, TheSecondFormatIsReadAndWritten) {
     EXPECT_EQ(snapshot->ended.aborted.stored_to(), 8);
 }
 
+TEST(ProducerSnapshot, TheStateOfAPromotedCopyIsReadAndWritten) {
+    ProducerSnapshot written{.segment = 9, .position = 153, .producers = Producers().promoted(6)};
+    written.producers.record({.id = {3}, .epoch = 0, .first_sequence = 0, .last_sequence = 0},
+                             {0, 0, 11, 11, 1011});
+    const std::string text = stored_sample("promoted");
+    EXPECT_EQ(written.serialize(), text);
+    const auto snapshot = ProducerSnapshot::parse(text);
+    ASSERT_TRUE(snapshot.ok()) << snapshot.status();
+    EXPECT_EQ(snapshot->producers.promotion_epoch(), 6);
+    EXPECT_EQ(snapshot->serialize(), text);
+}
+
 /// As docs/storage-format.md says. The row `merged` looks the same.
 TEST(Checkpoint, HowFarALogIsCompactedIsReadAndWritten) {
     using namespace std::string_view_literals;

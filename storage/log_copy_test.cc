@@ -161,7 +161,7 @@ TEST_F(LogCopyTest, BeginsFarFromZeroAndInsideABatch) {
     EXPECT_EQ(log->remove_deleted(log->end(), now).value(), 1U);
     crash();
     EXPECT_EQ(log->start(), first + 1);
-    EXPECT_EQ(content(), "1000000000002:b=2 ");
+    EXPECT_EQ(content(first + 1), "1000000000002:b=2 ");
 }
 
 TEST_F(LogCopyTest, StopsAtACorruptBatch) {

@@ -10,7 +10,7 @@ from typing import Any
 
 from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
-from tests.released import sample_access, sample_compaction, sample_journal, sample_transactions
+from tests.released import sample_access, sample_compaction, sample_journal, sample_link, sample_transactions
 from tests.support.batches import batch
 from tests.support.calls import leaders, produce
 from tests.support.web import Metrics
@@ -42,7 +42,8 @@ def write(folder: pathlib.Path, scratch: pathlib.Path) -> None:
                 fill(cluster)
                 producer = produce_numbered(cluster)
                 sample = {"producer": producer, "told": tell(cluster), "compacted": sample_compaction.write(cluster),
-                          "access": sample_access.write(cluster), "transactions": sample_transactions.write(cluster)}
+                          "access": sample_access.write(cluster), "transactions": sample_transactions.write(cluster),
+                          "link": sample_link.write(cluster, scratch / f"{nodes}-{end}-source")}
                 synced_sizes = sample_journal.write(cluster)
                 if end == "stopped":
                     cluster.local("stop")

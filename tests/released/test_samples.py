@@ -6,7 +6,7 @@ import pytest
 
 from tests.harness.command import OK
 from tests.harness.waiting import wait_until
-from tests.released import sample_access, sample_compaction, sample_journal, sample_transactions, samples
+from tests.released import sample_access, sample_compaction, sample_journal, sample_link, sample_transactions, samples
 from tests.released.lists import HERE
 from tests.released.samples import leader, tell, unpack
 from tests.support.calls import produce
@@ -29,6 +29,8 @@ def test_data_of_a_release_opens_whole_and_is_compacted(path, tmp_path):
         is_compacted(cluster, "ledger", sample["told"]["records"]["ledger"])
         if "transactions" in sample:  # from 0.2.0 on
             has_the_later_features(cluster, sample)
+        if "link" in sample:  # from 0.3.0 on
+            sample_link.check(cluster, sample["link"])
         continues_with_the_consumer_protocol(cluster, "billing", sample["told"]["groups"]["billing"])
     finally:
         cluster.close()
