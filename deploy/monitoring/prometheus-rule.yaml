@@ -273,6 +273,14 @@ spec:
             summary: "The link {{ $labels.link }} is {{ $value | humanizeDuration }} behind its source"
             runbook_url: docs/runbooks/alerts.md#moldaulinklags
 
+        - alert: MoldauLinkMayMissTombstones
+          expr: sum by (namespace, job, link) (moldau_link_tombstone_risk_partitions) > 0
+          labels:
+            severity: warning
+          annotations:
+            summary: "The link {{ $labels.link }} may miss deletes in {{ $value }} compacted partitions"
+            runbook_url: docs/runbooks/alerts.md#moldaulinkmaymisstombstones
+
         - alert: MoldauLinkSyncStale
           expr: min by (namespace, job, link, kind) (moldau_link_sync_age_seconds) > 300
           for: 5m

@@ -439,6 +439,8 @@ tests:
         values: 0x4 60+60x25
       - series: moldau_link_sync_age_seconds{job="m", instance="0", link="stopped", kind="groups"}
         values: 1x4 60+60x25
+      - series: moldau_link_tombstone_risk_partitions{job="m", instance="0", link="stopped"}
+        values: 0x14 1x15
       - series: moldau_link_failed_partitions{job="m", instance="0", link="well"}
         values: 0x30
       - series: moldau_link_lag_seconds{job="m", instance="0", link="well"}
@@ -453,3 +455,4 @@ tests:
           - {labels: '{alertname="MoldauLinkPartitionsFailed", link="stopped"}', value: 1}
           - {labels: '{alertname="MoldauLinkLags", link="stopped"}', value: 1}
           - {labels: '{alertname="MoldauLinkSyncStale", link="stopped"}', value: 1}
+          - {labels: '{alertname="MoldauLinkMayMissTombstones", link="stopped"}', value: 1}
