@@ -30,7 +30,7 @@ bool directs_secrets(std::string_view name) {
     return name == "bootstrap.servers" || name == "security.protocol" || name == "sasl.mechanism" ||
            name == "sasl.mechanisms" || name.ends_with(".url") || name.starts_with("ssl.trust") ||
            name.starts_with("ssl.ca") || name.starts_with("ssl.endpoint") ||
-           name.starts_with("enable.ssl");
+           name.starts_with("https.ca");
 }
 
 /// A user who may alter a link must not be able to have its secrets sent to a server of their own.
