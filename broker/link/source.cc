@@ -101,13 +101,11 @@ void Source::find_leaders(LedCopies copies) {
     finding_leaders_ = true;
     client_.metadata(topics, [this, copies = std::move(copies)](const auto& response) {
         finding_leaders_ = false;
-        // A broker that has just started knows neither brokers nor topics.
-        if (response.ok() && !response->brokers.empty()) {
+        if (response.ok()) {
             set_leaders(copies, *response);
             return step();
         }
-        const std::string error =
-            response.ok() ? "the source has no metadata yet" : base::message(response.status());
+        const std::string error = base::message(response.status());
         for (const auto& led : copies)
             if (led->copy.leader().broker.value < 0) led->copy.on_error(error, deps_.shard.now());
     });
