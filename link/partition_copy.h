@@ -80,7 +80,7 @@ class PartitionCopy {
 
     void set_rules(const CopyRules& rules) { rules_ = rules; }
     const CopyRules& rules() const { return rules_; }
-    /// After a pause, a failure, or a change of the link's options: checks the source anew.
+    /// After a pause, a failure, or a change of the link's options: checks the source again.
     void restart();
 
     /// The next request. Nothing after a failure, and during a backoff.

@@ -86,10 +86,10 @@ def wait_for_end(cluster: Cluster, link: str, topic: str, end: int, partition: i
 
 
 def log_start(connection: Connection, topic: str, partition: int = 0) -> int:
-    answer = connection.call(Body("ListOffsets", 2).i32(-1).i8(0).array(
+    response = connection.call(Body("ListOffsets", 2).i32(-1).i8(0).array(
         [topic], lambda b, t: b.string(t).array([partition], lambda b, p: b.i32(p).i64(-2))))
-    answer.i32()
-    (_, ((_, error, _, offset),)), = answer.array(lambda a: (a.string(), a.array(
+    response.i32()
+    (_, ((_, error, _, offset),)), = response.array(lambda a: (a.string(), a.array(
         lambda a: (a.i32(), a.i16(), a.i64(), a.i64()))))
     assert error == 0
     return int(offset)
