@@ -129,9 +129,11 @@ def commit(connection: Connection, group: str, topic: str, offset: int, epoch: i
     def is_committed() -> bool:
         connection.call(Body("FindCoordinator", 0).string(group))
         response = connection.call(Body("OffsetCommit", 6).string(group).i32(-1).string("").array(
-            [topic], lambda b, t: b.string(t).array([0], lambda b, p: b.i32(p).i64(offset).i32(epoch).string(metadata))))
+            [topic], lambda b, t: b.string(t).array(
+                [0], lambda b, p: b.i32(p).i64(offset).i32(epoch).string(metadata))))
         response.i32()
-        return bool(response.array(lambda a: (a.string(), a.array(lambda a: (a.i32(), a.i16())))) == [(topic, [(0, 0)])])
+        results = response.array(lambda a: (a.string(), a.array(lambda a: (a.i32(), a.i16()))))
+        return bool(results == [(topic, [(0, 0)])])
 
     wait_until(is_committed, f"{group} commits")
 

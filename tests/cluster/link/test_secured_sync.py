@@ -36,7 +36,8 @@ def dumped_user(user: str, password: str) -> str:
     salted = hashlib.pbkdf2_hmac("sha256", password.encode(), b"salt", 4096)
     keys = {"salt": b"salt", "storedKey": hashlib.sha256(hmac.digest(salted, b"Client Key", "sha256")).digest(),
             "serverKey": hmac.digest(salted, b"Server Key", "sha256")}
-    data = {"name": user, "mechanism": 1, "iterations": 4096} | {k: base64.b64encode(v).decode() for k, v in keys.items()}
+    data = {"name": user, "mechanism": 1, "iterations": 4096}
+    data |= {name: base64.b64encode(key).decode() for name, key in keys.items()}
     record = json.dumps({"type": "USER_SCRAM_CREDENTIAL_RECORD", "version": 0, "data": data}, separators=(",", ":"))
     return f"| offset: 1 CreateTime: 1 payload: {record}\n"
 
@@ -110,9 +111,9 @@ def test_another_broker_finishes_a_promotion(secured_source: Cluster, secured_th
     with source.connect() as connection:
         for group in groups:
             commit(connection, group, "k", 1)
-        wait_until(lambda: sync_status(destination, "killed", "groups").get("count") == len(groups), "groups are synced")
-        supervisor, = (broker for broker in range(3) if any(
-            "[link killed] this broker" in log.read_text() for log in destination.folder.glob(f"broker-{broker}/*.log")))
+        wait_until(lambda: sync_status(destination, "killed", "groups").get("count") == len(groups), "all are synced")
+        supervisor, = {broker for broker in range(3) for log in destination.folder.glob(f"broker-{broker}/*.log")
+                       if "[link killed] this broker" in log.read_text()}
         survivors = [broker for broker in range(3) if broker != supervisor]
         with concurrent.futures.ThreadPoolExecutor() as pool:
             promoting = pool.submit(destination, "link", "promote", "killed", "--timeout", TIMEOUT_SECONDS,
