@@ -92,7 +92,7 @@ def test_the_same_programs_continue_after_a_promotion(kafka: SourceKafka, destin
         finally:
             stop.set()
         producing.result()
-    assert "link 'old'" in destination("produce", "orders", stdin="early\n", code=1).err
+    assert "moldau link" in destination("produce", "orders", stdin="early\n", code=1).err
 
     destination("link", "promote", "old")
     # The new producer has the id of the old one, as both clusters count from 0.
