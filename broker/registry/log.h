@@ -30,7 +30,7 @@ class Log {
     virtual void find_end(base::Function<void(base::Result<base::Offset>)> done) = 0;
     /// Appends the batch if the log ends at its base offset and, unless that is 0, its leader epoch
     /// is the log's generation. Succeeds once it is committed; kAborted if the condition fails.
-    /// After kUnavailable, the batch may be in the log.
+    /// After kUnavailable, the batch may be in the log. kPermissionDenied while a link copies it.
     virtual void append(base::Bytes batch, base::Function<void(base::Status)> done) = 0;
 };
 

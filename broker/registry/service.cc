@@ -17,9 +17,12 @@ base::Status worker_busy() {
     return base::unavailable("too many schemas are waiting to be parsed; try again");
 }
 
-/// The codes are Confluent's, which its clients retry.
+/// The codes are Confluent's. Its clients retry all but the one for a read-only registry.
 api::Response store_error(const base::Status& status) {
-    constexpr int store_failed = 50001, timed_out = 50002;
+    constexpr int store_failed = 50001, timed_out = 50002, read_only = 42205;
+    if (absl::IsPermissionDenied(status))
+        return api::error_response(read_only,
+                                   "The schema registry is read-only: " + base::message(status));
     return api::error_response(absl::IsDeadlineExceeded(status) ? timed_out : store_failed,
                                "The schema registry is unavailable: " + base::message(status));
 }

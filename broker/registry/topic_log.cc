@@ -133,7 +133,7 @@ void TopicLog::append(base::Bytes batch, base::Function<void(base::Status)> done
         if (!metadata::is_read_only_copy(*topic))
             return produce(*topic, std::move(batch), append_.id);
         return complete(append_, append_.id,
-                        base::precondition(metadata::read_only_message(*topic)));
+                        absl::PermissionDeniedError(metadata::read_only_message(*topic)));
     }
     if (const auto status = check_creatable(); !status.ok())
         return complete(append_, append_.id, status);

@@ -109,7 +109,8 @@ void Writer::on_appended(const base::Status& status) {
         committed_end_ = kafka::BatchView(proposal_->batch).next_offset();
         return finish(std::move(proposal_->outcome));
     }
-    if (absl::IsFailedPrecondition(status)) return finish(status);
+    if (absl::IsFailedPrecondition(status) || absl::IsPermissionDenied(status))
+        return finish(status);
     // Even after a conflict, the batch at that offset may be an earlier attempt. Replay will tell.
     last_error_ = status;
     pause_ = shard_.after(kResendPause, [this] {

@@ -6,14 +6,24 @@ import subprocess
 
 from tests.harness.command import OK, moldau
 from tests.harness.local import Cluster
+from tests.harness.paths import RELEASE
 from tests.harness.waiting import wait_until
 from tests.support.link import create_link, properties_of, running_kafka, wait_for_end
+from tests.support.registries import install_step
 
 SETTINGS = """authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users=User:ANONYMOUS
 log.retention.hours=8760
 metadata.log.max.record.bytes.between.snapshots=2000
 """
+
+
+def tools_jar(version: str) -> pathlib.Path:
+    jar = RELEASE / f"bench/kafka/kafka-tools-{version}.jar"
+    if not jar.exists():
+        install_step(["mvn", "-q", "-B", "dependency:copy", f"-Dartifact=org.apache.kafka:kafka-tools:{version}",
+                      f"-DoutputDirectory={jar.parent}"])
+    return jar
 
 
 def test_old_passwords_work_with_the_same_rights(tmp_path: pathlib.Path) -> None:
@@ -33,8 +43,9 @@ def test_old_passwords_work_with_the_same_rights(tmp_path: pathlib.Path) -> None
         kafka("user", "password", "ann", stdin="current\n")
         kafka("user", "delete", "deleted")
         files = ",".join(str(file) for file in [*log.glob("*.log"), *log.glob("*.checkpoint")])
-        dump = subprocess.run(kafka.java("org.apache.kafka.tools.DumpLogSegments", "--cluster-metadata-decoder",
-                                         "--files", files), capture_output=True, text=True, check=True).stdout
+        dump = subprocess.run(["java", "-cp", f"{kafka.libraries}/*:{tools_jar(kafka.version())}",
+                               "org.apache.kafka.tools.DumpLogSegments", "--cluster-metadata-decoder", "--files",
+                               files], capture_output=True, text=True, check=True).stdout
         assert cluster("user", "import", "-", "-o", "json", stdin=dump).json == [
             {"user": "ann", "mechanism": "SCRAM-SHA-256", "result": "imported"}]
 
@@ -43,7 +54,8 @@ def test_old_passwords_work_with_the_same_rights(tmp_path: pathlib.Path) -> None
         cluster("link", "promote", "old")
         assert cluster("quota", "list").out == kafka("quota", "list").out
         assert cluster("acl", "list", "ann").out == kafka("acl", "list", "ann").out
-        assert cluster("topic", "describe", "allowed", "-o", "json").json[0]["configs"]["retention.ms"] == "31536000000"
+        configs = cluster("topic", "describe", "allowed", "-o", "json").json[0]["config"]
+        assert configs["retention.ms"]["value"] == "31536000000"
         ann = properties_of(cluster, "ann", "current", tmp_path / "ann.properties")
         as_ann = ("-e", "-b", cluster.address(), "--command-config", ann)
         assert moldau("consume", "allowed", *as_ann).out == "hello\n"

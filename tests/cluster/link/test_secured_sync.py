@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.harness.command import ERROR, OK, UNMET, moldau
+from tests.harness.command import OK, UNMET, USAGE, moldau
 from tests.harness.local import Cluster
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.link import commit, create_link, position, properties_of, sync_status, wait_for_end, wait_for_note
@@ -56,7 +56,7 @@ def test_imported_users_keep_their_passwords_and_replace_none(secured_three: Clu
     assert results("first") == ["imported"] and logs_in("first")
     assert results("second") == ["skipped"] and logs_in("first")
     assert results("second", "--overwrite") == ["replaced"] and logs_in("second")
-    assert "kafka-dump-log.sh" in secured_three("user", "import", "-", stdin="hello\n", code=ERROR).err
+    assert "kafka-dump-log.sh" in secured_three("user", "import", "-", stdin="hello\n", code=USAGE).err
 
 
 def test_rights_follow_and_those_set_here_stay(secured_source: Cluster, secured_three: Cluster) -> None:

@@ -20,6 +20,10 @@ def described(cluster: Cluster, topic: str) -> Any:
     return result.json[0] if result.code == 0 else None
 
 
+def own_configs(cluster: Cluster, topic: str) -> dict[str, str]:
+    return {name: row["value"] for name, row in described(cluster, topic)["config"].items() if row["from"] == "topic"}
+
+
 def states(cluster: Cluster, link: str) -> dict[str, str]:
     return {topic["name"]: topic["state"] for topic in link_status(cluster, link)["topics"]}
 
@@ -32,16 +36,17 @@ def wait_for_position(cluster: Cluster, group: str, topic: str, offset: int, met
 def test_topics_partitions_and_options_follow(source: Cluster, destination: Cluster) -> None:
     source("topic", "create", "t-first", "-p", 2, "-c", "segment.ms=5000000", "-c", "min.insync.replicas=1")
     create_link(destination, "topics", source.address(), "t-*", "--exclude-topic", "t-tmp", *QUICK)
-    configs = wait_until(lambda: described(destination, "t-first"), "the copy exists")["configs"]
+    wait_until(lambda: described(destination, "t-first"), "the copy exists")
+    configs = own_configs(destination, "t-first")
     assert (configs["segment.ms"], configs["retention.ms"]) == ("5000000", "604800000")
     assert "min.insync.replicas" not in configs
 
     source("topic", "create", "t-tmp", "t-second", "-p", 1)
     source("topic", "alter", "t-first", "--partitions", 3)
-    source("topic", "alter", "t-first", "-c", "retention.ms=-1", "--delete-config", "segment.ms")
-    wait_until(lambda: "segment.ms" not in described(destination, "t-first")["configs"], "the option is removed")
+    source("topic", "alter", "t-first", "-c", "retention.ms=-1", "--delete", "segment.ms")
+    wait_until(lambda: "segment.ms" not in own_configs(destination, "t-first"), "the option is removed")
     wait_until(lambda: len(described(destination, "t-first")["partitions"]) == 3, "the copy has grown")
-    assert described(destination, "t-first")["configs"]["retention.ms"] == "-1"
+    assert own_configs(destination, "t-first")["retention.ms"] == "-1"
     wait_until(lambda: sync_status(destination, "topics", "topics")["count"] == 2, "two topics are synced")
     assert list(states(destination, "topics")) == ["t-first", "t-second"]
 
@@ -139,7 +144,7 @@ def test_schemas_keep_their_ids_and_are_read_only_until_the_promotion(source: Cl
     wait_until(lambda: here("GET", f"/schemas/ids/{first}")[0] == 200, "the schema is copied")
     assert here.register("s-value", 2) == first
     status, body = here("POST", "/subjects/other/versions", fixed(3))
-    assert status >= 400 and "link 'schemas'" in body["message"]
+    assert (status, body["error_code"]) == (422, 42205) and "link promote schemas" in body["message"]
 
     last = there.register("later", 4)
     destination("link", "promote", "schemas")
