@@ -34,9 +34,9 @@ inline std::optional<int64_t> lag_ms(const DescribedCopyPartition& p) {
 }
 
 inline bool is_caught_up(const DescribedCopyPartition& p) {
-    const auto records = lag_records(p);
-    if (has_failed(p) || !records || !p.progress.error.empty()) return false;
-    return *records == 0 || lag_ms(p).value_or(INT64_MAX) <= caught_up_lag_ms;
+    // A source that hangs has no records that are known to be missing, but the lag grows.
+    return !has_failed(p) && p.progress.error.empty() &&
+           lag_ms(p).value_or(INT64_MAX) <= caught_up_lag_ms;
 }
 
 /// All but `partitions` concern only the topics that are not cut over.

@@ -11,6 +11,7 @@ from tests.support import calls
 from tests.support.batches import batch
 from tests.support.link import (
     create_link,
+    link_status,
     log_start,
     partition_status,
     running_moldau,
@@ -48,6 +49,18 @@ def test_missed_records_stop_a_partition_until_skipping_is_allowed(source: Clust
     wait_for_end(destination, "short", "short", 30)
     assert destination.consume("short") == numbers(0, 10) + numbers(25, 30)
     wait_until(lambda: Metrics(destination)("moldau_link_missed_records_total", link="short") == 15, "the metric")
+
+
+def test_a_frozen_source_is_not_caught_up_with(source: Cluster, destination: Cluster) -> None:
+    source("topic", "create", "frozen", "-p", 1)
+    create_link(destination, "frozen", source.address(), "frozen", "--wait")
+    source.local("pause", 0)
+    try:
+        wait_until(lambda: link_status(destination, "frozen")["lag_ms"] > 1000, "the lag grows")
+        assert not link_status(destination, "frozen")["caught_up"]
+    finally:
+        source.local("resume", 0)
+    destination("link", "status", "frozen", "--wait")
 
 
 def test_a_copy_starts_at_a_time(source: Cluster, destination: Cluster) -> None:
