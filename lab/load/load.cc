@@ -129,6 +129,7 @@ Load::Load(std::unique_ptr<HistoryFile> history, const Options& options,
     shared_->partitions = std::move(partitions);
     last_reader_ = name_all(*shared_, roles_of(*shared_));
     shared_->next_values.resize(last_reader_);
+    shared_->abandoned_members.resize(last_reader_);
     start_clients();
 }
 

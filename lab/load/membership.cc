@@ -30,8 +30,7 @@ Membership::Membership(Shared& shared, uint32_t process, const std::string& grou
 }
 
 Membership::~Membership() {
-    if (shared_.cluster_lost)
-        rd_kafka_destroy_flags(client_.release(), RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    if (shared_.cluster_lost) shared_.abandoned_members[process_].reset(client_.release());
     else rd_kafka_consumer_close(client_.get());
 }
 

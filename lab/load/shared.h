@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,13 @@ namespace lab::load {
 using RdError = std::unique_ptr<rd_kafka_error_t, cli::Destroy<rd_kafka_error_destroy>>;
 using RdGroupMetadata = std::unique_ptr<rd_kafka_consumer_group_metadata_t,
                                         cli::Destroy<rd_kafka_consumer_group_metadata_destroy>>;
+
+/// A group member that is destroyed without leaving its group, and so without callbacks.
+struct DestroyWithoutClose {
+    void operator()(rd_kafka_t* client) const {
+        rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    }
+};
 
 /// The kind of client that produces to a topic.
 enum class Use : uint8_t {
@@ -105,6 +113,8 @@ struct Shared {
     /// `read_all`, but may be missing if the load is `given_up`.
     std::vector<std::pair<int64_t, int64_t>> ends;
     std::vector<uint64_t> next_values;  // by process; outlives a plain producer's restart
+    /// By process: members of a lost cluster. Destroying one waits until its last commit expires.
+    std::vector<std::unique_ptr<rd_kafka_t, DestroyWithoutClose>> abandoned_members;
     Counts plain, transactional, transformed, keys;
     std::atomic<uint64_t> committed{0}, aborted{0}, commits_in_doubt{0};  // transactions
     std::atomic<uint64_t> polled{0};

@@ -123,6 +123,8 @@ load::Options load_for(const Scenario& scenario, const std::string& first_topic)
     out.removal = scenario.retention > 0;
     // Otherwise clients take up to ten seconds to reconnect after all brokers were down.
     out.set = {"reconnect.backoff.max.ms=1000"};
+    // The lost cluster's members are destroyed only when their commits expire, after a session.
+    if (scenario.standby) out.set.emplace_back("session.timeout.ms=6000");
     out.verbose = false;
     return out;
 }
