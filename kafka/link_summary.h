@@ -71,7 +71,7 @@ inline CopyTotals copy_totals(std::span<const DescribedCopy> topics) {
             records += lag_records(p).value_or(0);
             out.bytes += std::max<int64_t>(p.progress.bytes, 0);
             out.bytes_per_second += std::max<int64_t>(p.progress.bytes_per_second, 0);
-            if (out.error.empty()) out.error = p.progress.error;
+            if (fetches && out.error.empty()) out.error = p.progress.error;
         }
     }
     if (out.read_only > 0 && ms_known) out.lag_ms = max_ms;

@@ -30,7 +30,7 @@ void print_cut_over(const Common& common, const DescribedLink& link, const char*
     if (losses.size() > max_shown)
         print_warning(fmt::format("{} more are listed by: moldau link status {} -o json",
                                   losses.size() - max_shown, link.name));
-    print_note("the source still accepts writes, but they are no longer copied");
+    print_note("records that are written to the source from now on are not copied");
 }
 
 struct LinkPromote : LinkCommand {

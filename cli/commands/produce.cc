@@ -263,6 +263,9 @@ base::Status Produce::not_acknowledged(const Deliveries& deliveries) const {
         advice = "A link's copy is read-only until it is promoted: moldau link list";
     if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP)
         advice = "To give them the current time: --ignore timestamp";
+    if (deliveries.first_error == RD_KAFKA_RESP_ERR_POLICY_VIOLATION)
+        advice =
+            "The copy of a link is read-only until it is promoted. To see links: moldau link list";
     return {why.code(), base::message(why) + "\n" + advice};
 }
 

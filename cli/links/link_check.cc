@@ -148,8 +148,14 @@ class LinkChecker {
                 "Name the source with --source, and the cluster that copies it with -b.");
             return;
         }
-        add_for(topics_where([&](const auto& topic) { return target.topics.contains(topic.name); }),
-                blocker, "this cluster has topics with the same names",
+        Names clashes =
+            topics_where([&](const auto& topic) { return target.topics.contains(topic.name); });
+        if (std::erase(clashes, settings_.schemas_topic) > 0)
+            add(blocker, "this cluster has schemas of its own, whose ids may mean others",
+                "Use a new cluster, or do without the source's: --set schemas.topic= "
+                "--exclude-topic " +
+                    settings_.schemas_topic);
+        add_for(clashes, blocker, "this cluster has topics with the same names",
                 "Delete them here, or leave them out: --exclude-topic NAME");
         const int64_t replicas = settings_.replication_factor > 0 ? settings_.replication_factor
                                                                   : target.replication_factor;

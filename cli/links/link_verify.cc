@@ -41,7 +41,7 @@ class LinkVerifier {
                 out_.differences.push_back(name + ": the source has it, and the link does not");
         }
         for (const DescribedCopy& topic : link_.topics) {
-            progress_.tell("comparing " + displayable(topic.name),
+            progress_.tell("comparing topics",
                            static_cast<int>(100 * out_.topics.size() / link_.topics.size()));
             const size_t before = out_.differences.size();
             out_.topics.push_back({.name = topic.name, .partitions = std::ssize(topic.partitions)});
@@ -96,8 +96,10 @@ class LinkVerifier {
         ASSIGN_OR_RETURN(Options ours, at_copy([&] { return options_of(copy_, topic.name); }));
         ASSIGN_OR_RETURN(Options theirs,
                          at_source([&] { return options_of(source_, topic.name); }));
+        const bool has_synced_options =
+            !cut_over && settings_.sync_topic_configs && topic.name != settings_.schemas_topic;
         for (const auto& [name, value] : theirs)
-            if (!cut_over && settings_.sync_topic_configs && ours[name] != value)
+            if (has_synced_options && ours[name] != value)
                 differ(topic.name,
                        fmt::format("{} is {} at the source, and {} here", name, value, ours[name]));
         const bool compacted =

@@ -102,18 +102,21 @@ Table copy_partitions_table(const DescribedLink& link) {
 Table link_syncs_table(const DescribedLink& link) {
     Table out({"SYNC", "COUNT", "LAST SUCCESS"});
     for (const kafka::SyncProgress& sync : link.sync)
-        out.add({sync.part, std::to_string(sync.count),
-                 sync.age_ms < 0 ? "never" : lag_text(sync.age_ms) + " ago"});
+        if (sync.part != "promotion")
+            out.add({sync.part, std::to_string(sync.count),
+                     sync.age_ms < 0 ? "never" : lag_text(sync.age_ms) + " ago"});
     return out;
 }
 
 std::vector<std::string> link_warnings(const DescribedLink& link, const CopyTotals& totals) {
     std::vector<std::string> out = cut_over_losses(link);
+    if (link.state == base::LinkState::finished) return out;
     if (!totals.error.empty()) out.push_back("fetching is retried: " + totals.error);
     for (const kafka::SyncProgress& sync : link.sync)
         if (!sync.error.empty()) out.push_back(sync.part + ": " + sync.error);
     if (!link.drain_error.empty()) out.push_back("the last promotion ended: " + link.drain_error);
     for (const DescribedCopy& topic : link.topics) {
+        if (base::is_cut_over(topic.state)) continue;
         if (!topic.drain_error.empty() && topic.drain_error != link.drain_error)
             out.push_back(topic.name + ": the last promotion ended: " + topic.drain_error);
         int64_t missed = 0;
@@ -207,7 +210,8 @@ std::string link_status_text(const DescribedLink& link, bool by_partition, bool 
         out +=
             "\n" + (by_partition ? copy_partitions_table(link) : copies_table(link)).text(colour);
     else if (kafka::has_listed_topics(link)) out += "It has no topics.\n";
-    if (!link.sync.empty()) out += "\n" + link_syncs_table(link).text(colour);
+    if (!link.sync.empty() && link.state != base::LinkState::finished)
+        out += "\n" + link_syncs_table(link).text(colour);
     const std::string problems =
         labelled_lines(paint("error:", Colour::red), link_failures(link)) +
         labelled_lines(paint("warning:", Colour::yellow), link_warnings(link, totals));
@@ -247,13 +251,10 @@ std::string failover_loss_text(const DescribedLink& link) {
                 ++unknown;
         }
     }
-    std::string out = "The copy lacks ";
-    if (records > 0) out += counted(records, "record") + " that the source has reported, and ";
-    out += unknown > 0 ? "the source's latest writes; the lag of " + counted(unknown, "partition") +
-                             " is unknown."
-                       : "whatever the source accepted in the last " + lag_text(max_ms) +
-                             ", or accepts from now on.";
-    return out;
+    std::string out = unknown > 0 ? "The lag of " + counted(unknown, "partition") + " is unknown"
+                                  : "The copy lags by " + lag_text(max_ms);
+    if (records > 0) out += ", and it lacks at least " + counted(records, "record");
+    return out + ". Whatever it lacks now will never be copied.";
 }
 
 std::vector<std::string> cut_over_losses(const DescribedLink& link) {

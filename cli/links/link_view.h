@@ -23,7 +23,7 @@ std::vector<std::string> link_failures(const DescribedLink&);
 /// The first few lines, each after a newline, and the number of the others.
 std::string abridged_lines(const std::vector<std::string>& lines);
 
-/// The loss that a failover causes, as far as the leaders know: one sentence.
+/// The loss that a failover causes, as far as the leaders know.
 std::string failover_loss_text(const DescribedLink&);
 /// After a cut-over: the offsets that were not copied, and the transactions that were aborted.
 std::vector<std::string> cut_over_losses(const DescribedLink&);

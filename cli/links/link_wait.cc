@@ -96,6 +96,9 @@ base::Result<Left> cut_over_progress(const DescribedLink& link, bool whole_link)
                 return given_up(topic.drain_error);
     const kafka::CopyTotals totals = kafka::copy_totals(link.topics);
     if (!totals.error.empty()) return Left{"retrying: " + displayable(totals.error)};
+    const auto promotion = std::ranges::find(link.sync, "promotion", &kafka::SyncProgress::part);
+    if (totals.read_only > 0 && promotion != link.sync.end() && !promotion->error.empty())
+        return Left{displayable(promotion->error)};
     if (totals.read_only > 0) return Left{"waiting until the source stands still and is copied"};
     if (const int64_t stopping = topics_in_state(link, base::CopyState::stopping); stopping > 0)
         return Left{"waiting for the leaders of " + counted(stopping, "topic")};

@@ -84,7 +84,7 @@ export async function oneLink({ parts: [name], signal }) {
       found.promote_error !== "" && panel("The last promotion ended", el("p", {}, found.promote_error)),
       failures(found),
       copies(found),
-      syncs(found),
+      found.condition !== "finished" && syncs(found),
     ],
   };
 }

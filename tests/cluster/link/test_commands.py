@@ -33,6 +33,7 @@ def test_a_link_from_check_to_delete(source: Cluster, destination: Cluster) -> N
     blocked = destination("link", "check", "--source", source.address(), "--topic", "shop", code=UNMET)
     assert "topics with the same names: shop" in blocked.out
 
+    assert "moldau link list" in destination("produce", "shop", stdin="early\n", code=ERROR).err
     destination("link", "alter", "shop", "--rate", "10MB")
     assert link_status(destination, "shop")["options"]["max.bytes.per.second"] == "10000000"
     assert "read-only" in destination("link", "delete", "shop", code=UNMET).err
@@ -78,7 +79,7 @@ def test_the_console_shows_lag_and_stopped_partitions(source: Cluster, destinati
     with Browser() as browser:
         browser.open(f"http://{address}/console/#/links")
         browser.await_text("shown", "caught up", "Lag")
-        source("topic", "delete", "shown-gone", "--yes")
+        source("topic", "delete", "shown-gone")
         wait_until(lambda: link_status(destination, "shown")["failed"], "the partition has stopped")
         browser.open(f"http://{address}/console/#/link/shown")
         browser.await_text("Stopped partitions", "shown-gone-0", "topic_deleted")
