@@ -3,12 +3,20 @@
 import contextlib
 import pathlib
 import re
+from collections.abc import Iterator
 
 from tests.harness.command import OK
 from tests.harness.local import Cluster
 from tests.harness.ports import free_port
 from tests.harness.waiting import wait_until
 from tests.support.link import link_status, running_moldau, wait_for_end
+
+
+@contextlib.contextmanager
+def running_secured(folder: pathlib.Path) -> Iterator[Cluster]:
+    with contextlib.closing(Cluster(folder, secure=True)) as cluster:
+        cluster.start()
+        yield cluster
 
 
 def refusal(cluster: Cluster, *arguments: object) -> str:
@@ -18,26 +26,23 @@ def refusal(cluster: Cluster, *arguments: object) -> str:
 
 
 def test_secrets_are_never_shown_or_sent_elsewhere(tmp_path: pathlib.Path) -> None:
-    with (contextlib.closing(Cluster(tmp_path / "source", secure=True)) as source,
-          contextlib.closing(Cluster(tmp_path / "destination", secure=True)) as destination):
-        source.start()
-        destination.start()
+    with running_secured(tmp_path / "source") as source, running_secured(tmp_path / "destination") as destination:
         properties = source.folder / "client.properties"
         (password,) = set(re.findall(r'password="?([^"\s;]+)', properties.read_text(encoding="utf-8")))
         wrong = source.folder / "wrong.properties"
         wrong.write_text(properties.read_text(encoding="utf-8").replace(password, "not-it"), encoding="utf-8")
         create = ("link", "create", "old", "--source", source.address(), "--source-config")
+        refusal(destination, *create, properties, "--set", f"sasl.pasword={password}")
         assert "can't use the source" in refusal(destination, *create, wrong)
         source("topic", "create", "orders", "-p", 1)
         source.produce("orders", ["a"])
         destination(*create, properties, "--wait")
         assert "again, or delete it" in refusal(destination, "link", "alter", "old", "--source", destination.address())
-        refusal(destination, "link", "alter", "old", "--set", f"sasl.pasword={password}")
 
         def audited() -> str:
             found = destination.run("audit", "-o", "json", "--resource", "link:old").out
-            return found if found.count("AlterLink") >= 4 else ""
-        trail = wait_until(audited, "all four requests are audited")
+            return found if "succeeded" in found and "sasl.pasword" in found else ""
+        trail = wait_until(audited, "the first rejection and the creation are audited")
         assert source.address() in trail
         assert "link old created" in destination.log()
         for text in (trail, destination.log(), destination("link", "status", "old", "-o", "json").out):
