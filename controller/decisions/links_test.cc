@@ -304,14 +304,14 @@ TEST_F(LinksTest, ImportedScramKeysAreStoredAsTheyAre) {
                            .salt = base::Bytes(8, std::byte{'s'}),
                            .stored_key = base::Bytes(32, std::byte{'a'}),
                            .server_key = base::Bytes(31, std::byte{'b'})}};
-    const auto import = [&] {
+    const auto upsert = [&] {
         return cluster_.commit(alter_scram_credentials(cluster_.state(), request))
             .results[0]
             .error_code;
     };
-    EXPECT_EQ(import(), Code::unacceptable_credential);
+    EXPECT_EQ(upsert(), Code::unacceptable_credential);
     request.upsertions[0].server_key.push_back(std::byte{'b'});
-    ASSERT_EQ(import(), Code::none);
+    ASSERT_EQ(upsert(), Code::none);
     EXPECT_EQ(
         (*cluster_.image()->scram_users().find("ann"))->credentials.at(identity::Hash::sha256),
         (identity::ScramCredential{std::string(8, 's'), std::string(32, 'a'), std::string(32, 'b'),

@@ -54,7 +54,7 @@ void LinkSimulation::step() {
     if (world_.chance(60)) supervise(broker);
     if (calm_) return;
     if (world_.chance(40)) change_source();
-    if (world_.chance(8)) elect();
+    elect();
     if (world_.chance(7)) operate();
 }
 
@@ -93,7 +93,7 @@ void LinkSimulation::change_source() {
 
 void LinkSimulation::elect() {
     for (const auto& [name, topic] : cluster_.image()->topics()) {
-        if (!world_.chance(40)) continue;
+        if (!world_.chance(topic->copy->state == CopyState::stopping ? 30 : 3)) continue;
         const metadata::Partition& p = *topic->partitions[world_.draw() % topic->partitions.size()];
         metadata::Partition next = p;
         next.leader = p.replicas[world_.draw() % p.replicas.size()];
