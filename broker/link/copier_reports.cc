@@ -145,8 +145,9 @@ void Copier::add_event(const std::shared_ptr<LedCopy>& led, replication::Partiti
     CopyEvent event;
     if (led->state == base::CopyState::stopping && !led->stopped) {
         if (!led->end && !led->ending) end_copy(led, partition);
-        if (!led->end) return;
-        event = *led->end;
+        const auto& end = led->end;
+        if (!end) return;
+        event = *end;
     } else if (const auto& failure = led->copy.failure(); failure && led->is_fetching()) {
         event = {.kind = kafka::ReportCopiesRequest::Kind::failed,
                  .offset = failure->offset,

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "base/backoff.h"
+
 namespace broker::linking {
 
 namespace {
@@ -15,7 +17,7 @@ constexpr int64_t kFetchMaxBytes = 8 << 20;
 /// fetches again only when everything is committed.
 constexpr uint64_t kMaxUncommittedBytes = 16 << 20;
 constexpr uint64_t kMaxUncommittedBytesOfAll = 64 << 20;
-constexpr int32_t kHeldBackWaitMs = 2;
+constexpr base::Backoff kHeldBackWait{.initial_ms = 2, .max_ms = 50};
 constexpr int64_t kProbeIntervalMs = 1000;
 /// The debt that partitions that keep up may run up under a rate limit.
 constexpr int64_t kRateCreditMs = 500;
@@ -39,12 +41,15 @@ void Fetcher::fetch() {
     if (const int64_t wait_ms = debt_ms - (lane_.catching_up ? 0 : kRateCreditMs); wait_ms > 0)
         return fetch_after(wait_ms);
     Request request = select();
+    const int64_t held_back_ms = kHeldBackWait.delay_ms(held_back_rounds_);
+    held_back_rounds_ = request.holds_back ? held_back_rounds_ + 1 : 0;
     if (request.copies.empty()) {
-        if (request.holds_back) fetch_after(kHeldBackWaitMs);
+        if (request.holds_back) fetch_after(held_back_ms);
         return;
     }
     if (!request.has_starved || now - probed_at_ < kProbeIntervalMs) {
-        const int32_t max_wait_ms = request.holds_back ? kHeldBackWaitMs : kFetchMaxWaitMs;
+        const int32_t max_wait_ms =
+            request.holds_back ? static_cast<int32_t>(held_back_ms) : kFetchMaxWaitMs;
         return send(std::move(request), session_, max_wait_ms);
     }
     probed_at_ = now;
@@ -133,6 +138,7 @@ void Fetcher::receive(const Request& request, links::FetchSession& session,
         moved = moved || (!fetched->records.empty() && !is_current());
     }
     deps_.rate_limits.spend(deps_.link_id, deps_.max_bytes_per_second, received_bytes, now);
+    if (moved) held_back_rounds_ = 0;
     // The source would return the same useless bytes at once.
     if (received_bytes > 0 && !moved) return fetch_after(kNoProgressDelayMs);
     fetch();

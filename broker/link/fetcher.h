@@ -66,6 +66,7 @@ class Fetcher {
     base::InstantMs sent_at_ = 0;
     base::InstantMs probed_at_ = 0;
     uint64_t uncommitted_bytes_ = 0;  // of all partitions, at the last request
+    int64_t held_back_rounds_ = 0;    // in a row, without records
     std::unique_ptr<io::Timer> delay_;
 };
 
