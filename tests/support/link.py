@@ -97,7 +97,7 @@ def log_start(connection: Connection, topic: str, partition: int = 0) -> int:
 
 def stored_batches(port: int, topic: str, partition: int = 0) -> list[bytes]:
     """The batches with records that the leader on `port` serves, without the leader epoch, which a copy replaces."""
-    batches = []
+    batches: list[bytes] = []
     with Connection(port) as connection:
         offset = log_start(connection, topic, partition)
         while True:
