@@ -89,7 +89,8 @@ class Bench(Benchmark):
 
     def producer(self, linger_ms: int) -> confluent_kafka.Producer:
         return confluent_kafka.Producer({"bootstrap.servers": self.source.addresses(), "enable.idempotence": True,
-                                         "compression.type": self.options.compression, "linger.ms": linger_ms})
+                                         "compression.type": self.options.compression, "linger.ms": linger_ms,
+                                         "log_level": 0})
 
     def write(self, records: int, partitions: int = PARTITIONS) -> None:
         producer = self.producer(linger_ms=20)
