@@ -92,6 +92,14 @@ TEST(Headline, HasTheKeyNumbers) {
     EXPECT_EQ(headline(run), "This run says nothing: the fault had no effect.");
 }
 
+TEST(Headline, NamesTheRecordsThatAFailoverLost) {
+    lab::Run run = a_run();
+    run.not_copied = 5;
+    EXPECT_THAT(headline(run), HasSubstr("The failover lost 5 of 11,999 acknowledged records"));
+    run.verdict = Verdict::missed;
+    EXPECT_THAT(headline(run), HasSubstr("The failover lost 5"));
+}
+
 TEST(Json, IsReadAsItWasWritten) {
     const std::string json = run_json(a_run());
     const auto read = read_run(json);

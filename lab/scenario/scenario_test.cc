@@ -211,7 +211,7 @@ TEST(Scenario, RejectsChangesOfVoters) {
 }
 
 TEST(Scenario, TheBuiltInScenariosAreValid) {
-    EXPECT_EQ(ready_scenarios().size(), 12U);
+    EXPECT_EQ(ready_scenarios().size(), 13U);
     for (const ReadyScenario& ready : ready_scenarios()) {
         const Scenario s = parsed(ready.text);
         EXPECT_TRUE(ready.text.starts_with("# ")) << ready.name;
@@ -255,11 +255,19 @@ TEST(Expectations, ThePlacementMustHaveBeenCounted) {
     EXPECT_TRUE(judged("expect under-replicated = 0", run).met);
 }
 
+TEST(Scenario, FailsOverOnceAndOnlyToAStandby) {
+    EXPECT_TRUE(parsed("standby\nkill all\nfail over").standby);
+    EXPECT_THAT(parse_error("kill all\nfail over"), HasSubstr("needs `standby`"));
+    EXPECT_THAT(parse_error("standby\nfail over\nfail over"), HasSubstr("only one standby"));
+    EXPECT_THAT(parse_error("standby\ntransactions\nload 1s"), HasSubstr("can't be combined"));
+}
+
 TEST(Expectations, AnUnmeasuredExpectationIsMissed) {
     lab::Run run;
     EXPECT_FALSE(judged("expect gap < 1s", run).met);
     EXPECT_FALSE(judged("expect latency p99 < 1s", run).met);
     EXPECT_EQ(judged("expect latency p99 < 1s", run).measured, "nothing was acknowledged");
+    EXPECT_FALSE(judged("expect not copied < 5", run).met);
     EXPECT_FALSE(judged("expect recovery < 1s", run).met);
     run.faults.push_back({.fault = "kill leader", .recovered_seconds = -1});
     EXPECT_EQ(judged("expect recovery < 1s", run).measured,

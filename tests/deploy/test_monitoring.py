@@ -15,6 +15,7 @@ from tests.harness.command import environment
 from tests.harness.local import Cluster
 from tests.harness.paths import BINARY, ROOT
 from tests.harness.waiting import wait_until
+from tests.support.link import create_link, running_moldau
 
 MONITORING = DEPLOY / "monitoring"
 ALERTS = yaml.safe_load((MONITORING / "alerts.yaml").read_text(encoding="utf-8"))
@@ -73,7 +74,10 @@ def watched(tmp_path_factory):
     try:
         wait_until(lambda: len([one for one in (prometheus.get("targets") or {}).get("activeTargets", [])
                                 if one["health"] == "up"]) == 3, "all three are scraped")
-        yield live(cluster, prometheus)
+        with running_moldau(folder / "source") as source:
+            source("topic", "create", "copied", "-p", 1)
+            create_link(cluster, "old", source.address(), "copied")
+            yield live(cluster, prometheus)
     finally:
         prometheus.close()
         cluster.close()
@@ -131,7 +135,8 @@ def test_every_metric_of_the_alerts_is_there(watched):
     assert len(metrics) > 10
     # Those of certificates need TLS: tests/cluster/security/test_certificates.py checks them.
     metrics = {metric for metric in metrics if not metric.startswith("moldau_certificate_")}
-    assert not {metric for metric in metrics if not watched.values(metric)}
+    for metric in metrics:
+        wait_until(lambda metric=metric: watched.values(metric), f"{metric} is scraped")
 
 
 def test_no_alert_fires_in_a_cluster_that_is_well(watched):
