@@ -1,11 +1,13 @@
 """How the leaders of a copy react to their source, which is a Moldau broker here."""
 
 import pathlib
+import re
 import shutil
 import time
 from typing import Any
 
 from tests.harness.local import Cluster
+from tests.harness.paths import ROOT
 from tests.harness.waiting import wait_until
 from tests.support import calls
 from tests.support.batches import batch
@@ -49,6 +51,9 @@ def test_missed_records_stop_a_partition_until_skipping_is_allowed(source: Clust
     wait_for_end(destination, "short", "short", 30)
     assert destination.consume("short") == numbers(0, 10) + numbers(25, 30)
     wait_until(lambda: Metrics(destination)("moldau_link_missed_records_total", link="short") == 15, "the metric")
+    documented = set(re.findall(r"`(moldau_link_\w+)", (ROOT / "docs/metrics.md").read_text(encoding="utf-8")))
+    assert documented
+    wait_until(lambda: documented <= Metrics(destination).names(), "all documented metrics appear")
 
 
 def test_a_frozen_source_is_not_caught_up_with(source: Cluster, destination: Cluster) -> None:
