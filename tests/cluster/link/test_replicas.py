@@ -35,10 +35,7 @@ def append(cluster: Cluster, topic: str, records: bytes) -> tuple[int, int]:
     return error, offset
 
 
-def kill_and_restart(cluster: Cluster, *brokers: int) -> None:
-    for broker in brokers:
-        cluster.local("kill", broker)
-    cluster.start()
+def wait_until_in_sync(cluster: Cluster) -> None:
     cluster("wait", "ready", "--brokers", cluster.brokers)
     cluster("wait", "isr")
 
@@ -60,8 +57,13 @@ def test_a_failover_aborts_open_transactions_and_forgets_producers(source: Clust
     status = partition_status(three, "paid", "paid")
     assert (status["promoted_at"], [one["first_offset"] for one in status["aborted_transactions"]]) == (3, [2])
     wait_until(lambda: append(three, "paid", own[0]) == (0, 4), "the batch is no duplicate of the source's")
-    kill_and_restart(three, 0, 1, 2)
-    kill_and_restart(three, leader_of(three, "paid"))
+    for broker in range(3):
+        three.local("kill", broker)
+    three.start()
+    wait_until_in_sync(three)
+    assert append(three, "paid", own[0]) == (0, 4), "a retry"
+    three.local("restart", leader_of(three, "paid"))
+    wait_until_in_sync(three)
     assert [append(three, "paid", one) for one in own] == [(0, 4), (0, 5)]
     successor = producer(three, "payer")
     successor.begin_transaction()
@@ -87,7 +89,8 @@ def test_a_reversal_cuts_every_replica(destination: Cluster, three: Cluster) -> 
     primary("link", "reverse", "dr", "--source", standby.address(), "--yes")
     wait_for_end(primary, "dr", "orders", 4)
     unfinished.abort_transaction(TIMEOUT_SECONDS)  # its marker must not reach the copy
-    kill_and_restart(primary)
+    primary.local("restart", 2)
+    wait_until_in_sync(primary)
     standby.produce("orders", ["e"])
     wait_for_end(primary, "dr", "orders", 5)
     assert stored_batches(primary.port + leader_of(primary, "orders"), "orders") == stored_batches(
