@@ -120,11 +120,8 @@ class Partition {
     // For the leader; see storage::LogCopy. A copy rejects appends and DeleteRecords of clients
     // with 44, or with 19, which they retry, while it is being promoted.
 
+    bool is_copy() const { return copy_mode_ != replica::Copy::Mode::writable; }
     storage::CopyPosition copy_position() const { return log_->copy().position(leader_epoch()); }
-    /// A marker would take an offset of the source, and its coordinator retries errors forever.
-    bool ignores_markers() const {
-        return is_copy() && copy_mode_ != replica::Copy::Mode::reversing;
-    }
     /// For a source whose Fetch has no last_fetched_epoch, when its leader has changed.
     void recheck_copy() { log_->copy().recheck(); }
     /// These two wait for no acknowledgement. They fail with `unavailable` unless the topic is
@@ -319,7 +316,6 @@ class Partition {
 
     // partition_copy.cc
     void assign_copy(const replica::Copy&);
-    bool is_copy() const { return copy_mode_ != replica::Copy::Mode::writable; }
     bool accepts_copies() const;
     kafka::Error read_only() const;
     std::optional<storage::CopyError> refuse_copy(uint64_t bytes);

@@ -79,7 +79,8 @@ void Partition::append_marker(const kafka::TransactionMarker& marker, int16_t tr
                               milliseconds timeout, AppendDone done) {
     CHECK(shard_.here());
     if (const auto refused = refuse(Acks::all, kafka::marker_batch_size)) return done(*refused);
-    if (ignores_markers()) return done(storage::Appended{.duplicate = true});
+    // A marker would take an offset of the source, and its coordinator retries errors forever.
+    if (is_copy()) return done(storage::Appended{.duplicate = true});
     appended(log_->append_marker(marker, transaction_version, leader_epoch(), io::wall_clock()),
              kafka::marker_batch_size, Acks::all, timeout, std::move(done));
 }

@@ -53,7 +53,7 @@ class PartitionMarkerWriter final : public MarkerWriter {
         const bool wrong_epoch =
             marker.leader_epoch >= 0 && marker.leader_epoch != partition.leader_epoch();
         if (wrong_epoch || !partition.serving()) return ErrorCode::not_leader_or_follower;
-        if (partition.ignores_markers()) return ErrorCode::none;
+        if (partition.is_copy()) return ErrorCode::none;  // it ignores markers
         const MarkerNumber number{marker.marker.coordinator_epoch, marker.number};
         if (marker.number > 0 && gate_.is_late(marker.partition, marker.marker.producer, number))
             return ErrorCode::concurrent_transactions;

@@ -45,11 +45,10 @@ struct Broker {
 /// A partition's part in a link to another cluster.
 struct Copy {
     enum class Mode : uint8_t {
-        writable,   // it is no copy, or was promoted
-        reversing,  // read-only, but its open transactions may still end
-        copying,    // also while paused or failed
-        draining,   // still copying, and about to be promoted
-        stopping,   // nothing more is copied
+        writable,  // it is no copy, or was promoted
+        copying,   // also while paused or failed
+        draining,  // still copying, and about to be promoted
+        stopping,  // nothing more is copied
     };
     Mode mode = Mode::writable;
     std::string link = {};  // its name, unless writable
