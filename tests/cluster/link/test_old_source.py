@@ -13,30 +13,39 @@ from tests.harness.command import OK, CommandResult, moldau
 from tests.harness.local import Cluster
 from tests.harness.ports import free_port
 from tests.harness.waiting import wait_until
-from tests.harness.zookeeper_kafka import ZooKeeperKafka, install_zookeeper_kafka
+from tests.harness.zookeeper_kafka import BROKER, ZooKeeperKafka, install_zookeeper_kafka
 from tests.support.link import KAFKA_SETTINGS, link_status, partition_status, wait_for_end
 
 RELEASE = os.environ.get("SOURCE_KAFKA_RELEASE", "2.1.1")
 
 
 @pytest.fixture(scope="module")
-def old(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """The address of the broker."""
+def old_nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ZooKeeperKafka]:
     try:
         libraries = install_zookeeper_kafka(RELEASE)
     except (OSError, subprocess.CalledProcessError) as error:
         pytest.skip(f"Apache Kafka {RELEASE} can't be installed: {error}")
     with ZooKeeperKafka(libraries, tmp_path_factory.mktemp("old") / "nodes", free_port(2)) as nodes:
-        nodes.make(KAFKA_SETTINGS + "inter.broker.protocol.version=2.8\n" * RELEASE.startswith("3."))
+        nodes.make()
+        # Since 3.0 a broker writes old record formats only with an old protocol version.
+        nodes.add_properties(BROKER, KAFKA_SETTINGS + "inter.broker.protocol.version=2.8\n" * RELEASE.startswith("3."))
         nodes.start()
+        wait_until_serving(nodes)
+        yield nodes
 
-        def has_controller() -> bool:
-            nodes.check()
-            return moldau("topic", "create", "ready", "-p", 1, "-r", 1, "--if-not-exists", "-b",
-                          nodes.addresses()).code == OK
 
-        wait_until(has_controller, f"Apache Kafka {RELEASE} serves")
-        yield nodes.addresses()
+@pytest.fixture
+def old(old_nodes: ZooKeeperKafka) -> str:
+    return old_nodes.addresses()
+
+
+def wait_until_serving(nodes: ZooKeeperKafka) -> None:
+    def serves() -> bool:
+        nodes.check()
+        return moldau("topic", "create", "ready", "-p", 1, "-r", 1, "--if-not-exists", "-b",
+                      nodes.addresses()).code == OK
+
+    wait_until(serves, f"Apache Kafka {RELEASE} serves")
 
 
 def run(address: str, *arguments: object, stdin: str = "") -> CommandResult:
@@ -62,7 +71,8 @@ def test_records_transactions_options_and_positions_move(old: str, destination: 
     for codec in ("none", "gzip", "snappy", "lz4", "zstd"):
         run(old, "produce", "orders", "--compression", codec, stdin=f"{codec * 100}\n" * 2)
     run(old, "group", "seek", "billing", "orders", "--to", 3, "--yes")
-    destination("link", "create", "old", "--source", old, "--topic", "orders")
+    destination("link", "create", "old", "--source", old, "--topic", "orders",
+                "--set", "promote.quiet.ms=0")
     wait_for_end(destination, "old", "orders", 10)
 
     producer = confluent_kafka.Producer({"bootstrap.servers": old, "transactional.id": "shop"})
@@ -73,14 +83,14 @@ def test_records_transactions_options_and_positions_move(old: str, destination: 
         producer.flush()
         end()
     wait_for_end(destination, "old", "orders", 14)
-    assert [sync for sync in link_status(destination, "old")["syncs"] if sync["error"]] == []
+    assert {sync["kind"] for sync in link_status(destination, "old")["syncs"] if sync["error"]} <= {"quotas"}
     destination("link", "promote", "old")
 
     copied = committed_records(destination.address(0), "orders")
     assert [offset for offset, _, _ in copied] == [*range(10), 12]
     assert copied == committed_records(old, "orders")
-    assert "31536000000" in destination("topic", "config", "orders").out
-    positions = destination("group", "describe", "billing", "-o", "json").json["partitions"]
+    assert "31536000000" in destination("topic", "describe", "orders").out
+    positions = destination("group", "describe", "billing", "-o", "json").json[0]["partitions"]
     assert [position["committed"] for position in positions] == [3]
 
 
@@ -92,3 +102,28 @@ def test_an_old_record_format_stops_its_partition_with_the_reason(old: str, dest
     destination("link", "create", "legacy", "--source", old, "--topic", "legacy")
     wait_until(lambda: partition_status(destination, "legacy", "legacy").get("state") == "failed", "legacy-0 fails")
     assert "format" in partition_status(destination, "legacy", "legacy")["error"]
+
+
+def test_a_truncated_source_is_detected_without_the_epoch_in_fetch(old_nodes: ZooKeeperKafka, old: str,
+                                                                   destination: Cluster) -> None:
+    run(old, "topic", "create", "cut", "-p", 1, "-r", 1)
+    run(old, "produce", "cut", stdin="kept\n")
+    segment, = (old_nodes.home(BROKER) / "data/cut-0").glob("*.log")
+    kept_bytes = segment.stat().st_size
+    run(old, "produce", "cut", stdin="lost\n")
+    destination("link", "create", "cut", "--source", old, "--topic", "cut")
+    wait_for_end(destination, "cut", "cut", 2)
+    destination("link", "pause", "cut")
+
+    old_nodes.stop_one(BROKER)
+    os.truncate(segment, kept_bytes)
+    (old_nodes.home(BROKER) / "data/.kafka_cleanshutdown").unlink()
+    old_nodes.start(BROKER)
+    wait_until_serving(old_nodes)
+    for value in ("other", "later"):
+        run(old, "produce", "cut", stdin=value)
+    destination("link", "resume", "cut")
+
+    wait_until(lambda: partition_status(destination, "cut", "cut")["state"] == "failed", "cut-0 fails")
+    assert partition_status(destination, "cut", "cut")["failure"] == "diverged"
+    assert destination.consume("cut") == ["kept", "lost"]

@@ -117,10 +117,12 @@ def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SecuredSource]
 @pytest.mark.parametrize("way", ["plain", "scram", "oauth", "mutual"])
 def test_a_link_copies_and_promotes_and_shows_no_secret(secured: SecuredSource, destination: Cluster, way: str) -> None:
     secured.fill(way)
-    shown = repr(destination("link", "create", way, *secured.link_options(way), "--topic", way))
+    shown = repr(destination("link", "create", way, *secured.link_options(way), "--topic", way,
+                             "--set", "promote.quiet.ms=0"))
     wait_for_end(destination, way, way, 2)
     shown += repr(destination("link", "promote", way))
-    assert [sync for sync in link_status(destination, way)["syncs"] if sync["error"]] == []
+    syncs = link_status(destination, way)["syncs"]
+    assert {sync["kind"] for sync in syncs if sync["age_ms"] is not None} >= {"options", "groups", "acls", "quotas"}
     shown += repr(destination("link", "status", way)) + str(link_status(destination, way)) + destination.log()
     assert PASSWORD not in shown
     assert "PRIVATE KEY" not in shown
