@@ -38,8 +38,8 @@ class ClientTest : public testing::Test {
                            bool handles_metadata = false) {
         using enum kafka::ApiKey;
         auto& broker = *brokers_.emplace_back(std::make_unique<FakeBroker>(
-            std::vector{api_versions, metadata, list_groups, fetch, list_offsets, find_coordinator,
-                        sasl_handshake, sasl_authenticate},
+            std::vector{api_versions, metadata, list_groups, fetch, list_offsets, sasl_handshake,
+                        sasl_authenticate},
             [this, handles_metadata, handler = std::move(handler)](const kafka::Request& request) {
                 if (handles_metadata || request.api->key != metadata) return handler(request);
                 return FakeBroker::respond(request, metadata_);

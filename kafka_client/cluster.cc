@@ -6,7 +6,6 @@
 #include <map>
 
 #include "base/contains.h"
-#include "kafka/messages/find_coordinator.h"
 #include "kafka/printable.h"
 #include "kafka_client/connection.h"
 
@@ -19,11 +18,6 @@ constexpr std::chrono::milliseconds first_failover_delay{2000};
 
 bool is_transient(const base::Status& status) {
     return absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status);
-}
-
-std::optional<Endpoint> endpoint_of(const std::string& host, int32_t port) {
-    if (port <= 0 || port > std::numeric_limits<uint16_t>::max()) return std::nullopt;
-    return Endpoint{host, static_cast<uint16_t>(port)};
 }
 
 /// Sends one call to several brokers in turn, until one responds. The calls that it has sent own
@@ -112,16 +106,12 @@ class Cluster::State {
             return base::unavailable("the metadata names no broker: the cluster is starting");
         brokers_.clear();
         for (const auto& broker : response.brokers)
-            add_broker({broker.node_id}, broker.host, broker.port);
+            if (broker.port > 0 && broker.port <= std::numeric_limits<uint16_t>::max())
+                brokers_[{broker.node_id}] = {broker.host, static_cast<uint16_t>(broker.port)};
         close_unused();
         return base::ok();
     }
 
-    void add_broker(base::BrokerId id, const std::string& host, int32_t port) {
-        if (auto endpoint = endpoint_of(host, port)) brokers_[id] = *std::move(endpoint);
-    }
-
-    const std::map<base::BrokerId, Endpoint>& brokers() const { return brokers_; }
     const std::string& cluster_id() const { return cluster_id_; }
 
   private:
@@ -241,34 +231,6 @@ void Cluster::metadata(const std::optional<std::vector<std::string>>& topics,
     constexpr kafka::Version without_auto_creation = 4;
     call<Response>(any_broker, std::move(request), std::move(on_response),
                    {.versions = {.from = without_auto_creation}});
-}
-
-void Cluster::coordinator(const std::string& group,
-                          base::Function<void(base::Result<base::BrokerId>)> done) {
-    using Response = kafka::FindCoordinatorResponse;
-    auto on_response =
-        [this, group, done = std::move(done)](const base::Result<Reply<Response>>& reply) mutable {
-            if (!reply.ok()) return done(reply.status());
-            const Response& response = reply->response;
-            if (response.error_code == kafka::ErrorCode::none) {
-                state_->add_broker({response.node_id}, response.host, response.port);
-                return done(base::BrokerId{response.node_id});
-            }
-            const std::string text = "no coordinator for group '" + kafka::printable(group) +
-                                     "': " + std::string(kafka::name(response.error_code));
-            done(response.error_code == kafka::ErrorCode::group_authorization_failed
-                     ? absl::PermissionDeniedError(text)
-                     : base::unavailable(text));
-        };
-    constexpr kafka::Version with_one_key = 3;
-    call<Response>(any_broker, kafka::FindCoordinatorRequest{.key = group}, std::move(on_response),
-                   {.versions = {.to = with_one_key}});
-}
-
-std::vector<base::BrokerId> Cluster::brokers() const {
-    std::vector<base::BrokerId> ids;
-    for (const auto& [id, endpoint] : state_->brokers()) ids.push_back(id);
-    return ids;
 }
 
 const std::string& Cluster::cluster_id() const { return state_->cluster_id(); }

@@ -35,7 +35,7 @@ class Cluster {
     Cluster& operator=(const Cluster&) = delete;
 
     /// `cluster.call<kafka::FetchResponse>(leader, std::move(request), callback, {.lane = 1})`.
-    /// The broker must be in brokers(). Calls to one broker and lane complete in order.
+    /// The broker must be in the last metadata(). Calls to one broker and lane complete in order.
     template <class Response, class Request>
     void call(base::BrokerId to, Request request, Callback<Response> done,
               const CallOptions& options = {}) {
@@ -45,17 +45,11 @@ class Cluster {
     /// The same for a call from make_call().
     void send(base::BrokerId to, Call);
 
-    /// Requests the leaders of these topics, or of all topics for nullopt, and updates brokers().
+    /// Requests the leaders of these topics, or of all topics for nullopt, and learns the brokers.
     /// Never creates a topic. Topic ids are zero before Kafka 2.8.
     void metadata(const std::optional<std::vector<std::string>>& topics,
                   base::Function<void(base::Result<kafka::MetadataResponse>)> done);
-    /// Finds a group's coordinator. Fails with kPermissionDenied without the right to describe the
-    /// group, and with kUnavailable while it has no coordinator.
-    void coordinator(const std::string& group,
-                     base::Function<void(base::Result<base::BrokerId>)> done);
 
-    /// The brokers in the last metadata, and coordinators found since, in order of their ids.
-    std::vector<base::BrokerId> brokers() const;
     /// Empty until it is known.
     const std::string& cluster_id() const;
 

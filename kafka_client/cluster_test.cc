@@ -1,7 +1,6 @@
 #include "kafka_client/cluster.h"
 
 #include "io/silent_port.h"
-#include "kafka/messages/find_coordinator.h"
 #include "kafka/messages/list_offsets.h"
 #include "kafka_client/client_fixture.h"
 #include "kafka_client/offsets.h"
@@ -17,7 +16,6 @@ TEST_F(ClusterTest, LearnsTheBrokersAndTheClusterIdFromOneAddress) {
     EXPECT_THAT(list_groups({1}).status(), FailsWith(Code::kUnavailable, "broker 1"));
     ASSERT_TRUE(refresh().ok());
     EXPECT_EQ(cluster().cluster_id(), "first");
-    EXPECT_THAT(cluster().brokers(), testing::ElementsAre(base::BrokerId{0}, base::BrokerId{1}));
     EXPECT_TRUE(list_groups({1}).ok());
     EXPECT_EQ(second.accepted(), 1);
 }
@@ -99,28 +97,6 @@ TEST_F(ClusterTest, ARetryFromACallbackDoesNotDropTheOtherFailedCalls) {
     });
     wait_until([&] { return successes == 3; });
     EXPECT_EQ(brokers_[0]->accepted(), 2);
-}
-
-TEST_F(ClusterTest, FindsACoordinatorThatTheMetadataLacks) {
-    const FakeBroker* coordinator = nullptr;
-    add_broker([&](const kafka::Request& request) {
-        const bool is_denied = body_of<kafka::FindCoordinatorRequest>(request).key == "secret";
-        return FakeBroker::respond(
-            request, kafka::FindCoordinatorResponse{
-                         .error_code = is_denied ? kafka::ErrorCode::group_authorization_failed
-                                                 : kafka::ErrorCode::none,
-                         .node_id = 7,
-                         .host = "127.0.0.1",
-                         .port = coordinator->endpoint().port});
-    });
-    coordinator = &add_broker(no_groups);
-    const auto find = [&](const char* group) {
-        return await<base::Result<base::BrokerId>>(
-            [&](auto done) { cluster().coordinator(group, done); });
-    };
-    EXPECT_EQ(find("secret").status().code(), Code::kPermissionDenied);
-    EXPECT_EQ(find("billing").value(), base::BrokerId{7});
-    EXPECT_TRUE(list_groups({7}).ok());
 }
 
 /// Reports 100 times the partition plus its leader epoch as the offset, and omits partition 4.

@@ -15,8 +15,7 @@ namespace kafka_client {
 namespace {
 
 enum class OptionKind : uint8_t {
-    plain,
-    secret,
+    text,
     file,           // replaced by inline_files(), and rejected by parse_settings()
     file_password,  // dropped by inline_files(), as the keys that it writes are not encrypted
 };
@@ -25,24 +24,25 @@ constexpr const char* token_url_option = "sasl.oauthbearer.token.endpoint.url";
 constexpr const char* token_option = "sasl.oauthbearer.token";
 
 /// Java's names and librdkafka's. Only sasl.oauthbearer.token is ours.
+/// config::is_link_secret() must cover those that hold a secret.
 constexpr auto client_options = std::to_array<std::pair<std::string_view, OptionKind>>({
-    {"bootstrap.servers", OptionKind::plain},
-    {"client.id", OptionKind::plain},
-    {"request.timeout.ms", OptionKind::plain},
-    {"socket.connection.setup.timeout.ms", OptionKind::plain},
-    {"reconnect.backoff.ms", OptionKind::plain},
-    {"reconnect.backoff.max.ms", OptionKind::plain},
-    {"security.protocol", OptionKind::plain},
+    {"bootstrap.servers", OptionKind::text},
+    {"client.id", OptionKind::text},
+    {"request.timeout.ms", OptionKind::text},
+    {"socket.connection.setup.timeout.ms", OptionKind::text},
+    {"reconnect.backoff.ms", OptionKind::text},
+    {"reconnect.backoff.max.ms", OptionKind::text},
+    {"security.protocol", OptionKind::text},
 
-    {"ssl.enabled.protocols", OptionKind::plain},
-    {"ssl.cipher.suites", OptionKind::plain},
-    {"ssl.endpoint.identification.algorithm", OptionKind::plain},
-    {"ssl.truststore.certificates", OptionKind::plain},
-    {"ssl.ca.pem", OptionKind::plain},
-    {"ssl.keystore.certificate.chain", OptionKind::plain},
-    {"ssl.certificate.pem", OptionKind::plain},
-    {"ssl.keystore.key", OptionKind::secret},
-    {"ssl.key.pem", OptionKind::secret},
+    {"ssl.enabled.protocols", OptionKind::text},
+    {"ssl.cipher.suites", OptionKind::text},
+    {"ssl.endpoint.identification.algorithm", OptionKind::text},
+    {"ssl.truststore.certificates", OptionKind::text},
+    {"ssl.ca.pem", OptionKind::text},
+    {"ssl.keystore.certificate.chain", OptionKind::text},
+    {"ssl.certificate.pem", OptionKind::text},
+    {"ssl.keystore.key", OptionKind::text},
+    {"ssl.key.pem", OptionKind::text},
     {"ssl.key.password", OptionKind::file_password},
     {"ssl.keystore.password", OptionKind::file_password},
     {"ssl.truststore.password", OptionKind::file_password},
@@ -52,21 +52,21 @@ constexpr auto client_options = std::to_array<std::pair<std::string_view, Option
     {"ssl.truststore.location", OptionKind::file},
     {"ssl.ca.location", OptionKind::file},
 
-    {"sasl.mechanism", OptionKind::plain},
-    {"sasl.mechanisms", OptionKind::plain},
-    {"sasl.jaas.config", OptionKind::secret},
-    {"sasl.username", OptionKind::plain},
-    {"sasl.password", OptionKind::secret},
+    {"sasl.mechanism", OptionKind::text},
+    {"sasl.mechanisms", OptionKind::text},
+    {"sasl.jaas.config", OptionKind::text},
+    {"sasl.username", OptionKind::text},
+    {"sasl.password", OptionKind::text},
 
-    {token_option, OptionKind::secret},
-    {token_url_option, OptionKind::plain},
-    {"sasl.oauthbearer.client.credentials.client.id", OptionKind::plain},
-    {"sasl.oauthbearer.client.credentials.client.secret", OptionKind::secret},
-    {"sasl.oauthbearer.client.id", OptionKind::plain},
-    {"sasl.oauthbearer.client.secret", OptionKind::secret},
-    {"sasl.oauthbearer.scope", OptionKind::plain},
-    {"sasl.oauthbearer.extensions", OptionKind::plain},
-    {"https.ca.pem", OptionKind::plain},
+    {token_option, OptionKind::text},
+    {token_url_option, OptionKind::text},
+    {"sasl.oauthbearer.client.credentials.client.id", OptionKind::text},
+    {"sasl.oauthbearer.client.credentials.client.secret", OptionKind::text},
+    {"sasl.oauthbearer.client.id", OptionKind::text},
+    {"sasl.oauthbearer.client.secret", OptionKind::text},
+    {"sasl.oauthbearer.scope", OptionKind::text},
+    {"sasl.oauthbearer.extensions", OptionKind::text},
+    {"https.ca.pem", OptionKind::text},
     {"https.ca.location", OptionKind::file},
 });
 
@@ -240,9 +240,7 @@ base::Result<ClientProperties> inline_files(const ClientProperties& properties,
     ASSIGN_OR_RETURN(const Access access, parse_access_without_token(options, now));
     ClientProperties result;
     for (const auto& [name, value] : properties)
-        if (const auto kind = kind_of(name);
-            kind == OptionKind::plain || kind == OptionKind::secret)
-            result[name] = value;
+        if (kind_of(name) == OptionKind::text) result[name] = value;
     for (const char* name :
          {"ssl.ca.pem", "ssl.certificate.pem", "ssl.key.pem", "ssl.truststore.certificates",
           "ssl.keystore.certificate.chain", "ssl.keystore.key"})
@@ -256,10 +254,5 @@ base::Result<ClientProperties> inline_files(const ClientProperties& properties,
 }
 
 bool is_client_option(std::string_view name) { return kind_of(name).has_value(); }
-
-bool is_secret(std::string_view name) {
-    const auto kind = kind_of(name);
-    return kind == OptionKind::secret || kind == OptionKind::file_password;
-}
 
 }  // namespace kafka_client

@@ -53,7 +53,5 @@ base::Result<ClientProperties> inline_files(const ClientProperties&, base::Times
 
 /// Whether parse_settings() uses this option, or rejects it because it names a file.
 bool is_client_option(std::string_view name);
-/// Whether the value of this client option must never be described or logged.
-bool is_secret(std::string_view name);
 
 }  // namespace kafka_client

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "config/link_options.h"
 #include "io/tls/fixture.h"
 #include "kafka_client/client_fixture.h"
 
@@ -84,7 +85,8 @@ TEST_F(SettingsTest, InlinedStoresGiveTheSameKeysWithoutTheirFiles) {
             .value();
     std::filesystem::remove_all(folder_);
     EXPECT_FALSE(inlined.contains("group.id") || inlined.contains("ssl.keystore.password"));
-    for (const auto& [name, value] : inlined) EXPECT_EQ(is_secret(name), value == key) << name;
+    for (const auto& [name, value] : inlined)
+        EXPECT_EQ(config::is_link_secret(name), value == key) << name;
     const Access access = parse(inlined).value().access;
     EXPECT_EQ(access.pem.key, key);
     EXPECT_EQ(access.pem.trusted, trusted);
