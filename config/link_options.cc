@@ -108,6 +108,7 @@ base::Result<LinkSettings> parse_link_options(const Configs& options) {
     reader.read("schemas.topic", out.schemas_topic);
     reader.read("sync.interval.ms", out.sync_interval_ms, 50, hour_ms);
     reader.read("sync.groups.interval.ms", out.sync_groups_interval_ms, 50, hour_ms);
+    out.promote_follows_pace = !options.contains("promote.quiet.ms");
     reader.read("promote.quiet.ms", out.promote_quiet_ms, 0, hour_ms);
     reader.read("max.bytes.per.second", out.max_bytes_per_second, 1, int64_t{1} << 40);
     reader.read_start("start", out.start_timestamp);

@@ -34,6 +34,7 @@ struct LinkSettings {
     int64_t sync_interval_ms = 5000;         // sync.interval.ms
     int64_t sync_groups_interval_ms = 1000;  // sync.groups.interval.ms
     int64_t promote_quiet_ms = 1000;         // promote.quiet.ms: how long the source stands still
+    bool promote_follows_pace = true;        // false if promote.quiet.ms is set
     int64_t max_bytes_per_second = -1;       // max.bytes.per.second, for each broker; -1: no limit
     int64_t start_timestamp = earliest;      // start: earliest, latest or milliseconds since 1970
     bool follow_log_start = true;            // follow.log.start

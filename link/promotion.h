@@ -40,6 +40,8 @@ kafka::SyncLinkRequest abandonment_of(const Promotion&, const std::string& reaso
 struct SyncedPositions {
     CopiedRanges copies;  // the ends that it clamped positions to
     std::map<std::string, PositionChange> last_changes;
+    /// By topic: a group that has members at the source, and has not committed the copy's end.
+    std::map<std::string, std::string> readers_behind;
     NotesByTopic unsettled;
     Notes errors;  // positions in any topic may be missing
 };

@@ -38,6 +38,7 @@ PARTS = ("link", "mirror-maker", "promote")
 TOPIC, PARTITIONS, RECORD_BYTES = "load", 12, 1000
 RECORDS_PER_SECOND = 5000
 TIMEOUT_SECONDS = 300
+NEW_LINK_QUIET_SECONDS = 6  # a new link first watches for slow producers
 MIRROR_MAKER_POM = ROOT / "bench/replication/mirror_maker/pom.xml"
 # The long timeouts let it sleep while the backlog is written.
 MIRROR_MAKER = """clusters=source,target
@@ -192,6 +193,7 @@ class Bench(Benchmark):
     def measure_promotion(self, partitions: int) -> dict[str, list[float]]:
         self.write(10 * partitions, partitions)
         with self.link():
+            time.sleep(NEW_LINK_QUIET_SECONDS)
             began = time.monotonic()
             command(self.target, "link", "promote", "old")
             return {"seconds": [time.monotonic() - began]}

@@ -45,6 +45,17 @@ links::HomeGroup home_group(const ListedGroups& listed, const std::string& group
             .positions = std::move(positions)};
 }
 
+/// Its members may have read more than they have committed.
+void add_if_behind(const ListedGroups& listed, const std::string& group,
+                   const links::Positions& positions, links::SyncedPositions& out) {
+    if (!home_group(listed, group, {}).has_members) return;
+    for (const auto& [partition, position] : positions) {
+        const auto copy = out.copies.find(partition);
+        if (copy != out.copies.end() && position.offset < copy->second.end)
+            out.readers_behind.emplace(partition.topic, group);
+    }
+}
+
 kafka::ErrorCode first_error(const kafka::OffsetCommitResponse& response) {
     for (const auto& topic : response.topics)
         for (const auto& partition : topic.partitions)
@@ -156,6 +167,8 @@ void GroupSync::read_home(const RoundPtr& round) {
                 return round->outcome.copies.contains(position.first);
             }))
             round->groups.insert(group);
+    for (const auto& [group, positions] : round->source_positions.groups)
+        add_if_behind(round->source_groups, group, positions, round->outcome);
     if (round->groups.empty() && !round->reversed) return finish(*round);
     if (context_.image().topic(metadata::offsets_topic)) return read_home_groups(round);
     if (round->groups.empty()) return finish(*round);

@@ -21,7 +21,12 @@ SyncParts::SyncParts(SyncContext& context)
                   [this](TopicSync::Done done) { topics.run(std::move(done)); }),
       groups_task(context.shard(),
                   std::chrono::milliseconds(context.settings().sync_groups_interval_ms),
-                  [this](GroupSync::Done done) { groups.run(std::move(done)); }) {
+                  [this, &context](GroupSync::Done done) {
+                      groups.run([this, &context, done = std::move(done)](bool succeeded) mutable {
+                          pace.observe(groups.outcome().copies, context.shard().now());
+                          done(succeeded);
+                      });
+                  }) {
     const auto add = [&](SyncTask::Run run) {
         rights_tasks.push_back(
             std::make_unique<SyncTask>(context.shard(), sync_interval(context), std::move(run)));

@@ -6,6 +6,7 @@
 #include "broker/link/sync/groups.h"
 #include "broker/link/sync/task.h"
 #include "broker/link/sync/topics.h"
+#include "link/write_pace.h"
 
 namespace broker::linking {
 
@@ -19,6 +20,7 @@ struct SyncParts {
 
     TopicSync topics;
     GroupSync groups;
+    links::WritePace pace;
     SyncTask topics_task;
     SyncTask groups_task;
     std::vector<std::unique_ptr<SyncTask>> rights_tasks;

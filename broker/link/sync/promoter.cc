@@ -113,6 +113,8 @@ void Promoter::decide(const Promotions& checked, bool final) {
         obstacles = sync_obstacles(promotion);
         obstacles.add(watch_.obstacles(promotion, parts_.groups.outcome(),
                                        context_.settings().promote_quiet_ms));
+        if (context_.settings().promote_follows_pace)
+            obstacles.add(parts_.pace.obstacles(promotion, parts_.groups.outcome()));
         if (obstacles.empty()) completions.push_back(links::completion_of(promotion));
     }
     report_obstacles();
