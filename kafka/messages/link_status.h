@@ -17,8 +17,7 @@ struct CopyProgress {
     int64_t lag_ms = -1;           // the time since this copy had everything that the source had
     int64_t bytes = -1;            // the size of the log here
     int64_t bytes_per_second = -1;
-    int64_t missed_records = 0;  // offsets that link.skip.missed.records skipped, by this leader
-    int64_t cut_records = 0;     // offsets that this leader set aside for `reverse`
+    int64_t missed_records = 0;  // offsets that skip.missed.records skipped, by this leader
     std::string error;           // why fetching fails at the moment; it is retried
 
     static void fields(auto& m, auto& f) {
@@ -32,7 +31,6 @@ struct CopyProgress {
         f("bytes", m.bytes);
         f("bytes_per_second", m.bytes_per_second);
         f("missed_records", m.missed_records);
-        f("cut_records", m.cut_records);
         f("error", m.error);
     }
     bool operator==(const CopyProgress&) const = default;
