@@ -45,6 +45,26 @@ std::vector<kafka::QuotaEntityPart> entity_parts(const rights::QuotaEntity& enti
     return parts;
 }
 
+/// The types of resource for which the source has a DENY that can't be stored here. A DENY of an
+/// unknown operation or type of resource would deny nothing here.
+std::set<rights::ResourceType> types_with_lost_denials(const std::set<rights::Acl>& source,
+                                                       Notes& errors) {
+    std::set<rights::ResourceType> types;
+    for (const rights::Acl& acl : source) {
+        if (acl.permission != rights::Permission::deny || rights::creation_error(acl).empty() ||
+            rights::name(acl.pattern.type) == "UNKNOWN" || rights::name(acl.operation) == "UNKNOWN")
+            continue;
+        types.insert(acl.pattern.type);
+        errors.add(
+            "a DENY is invalid here, so new ALLOWs for its type of resource are withheld (correct "
+            "it at the source, or set sync.acls=false)",
+            rights::to_string(acl.pattern) + " " + rights::entry_string(acl));
+    }
+    return types;
+}
+
+}  // namespace
+
 std::string entity_text(const std::vector<kafka::QuotaEntityPart>& parts) {
     std::string text;
     for (const auto& part : parts)
@@ -52,8 +72,6 @@ std::string entity_text(const std::vector<kafka::QuotaEntityPart>& parts) {
                 part.entity_name.value_or("<default>");
     return text;
 }
-
-}  // namespace
 
 void add_described_acls(const kafka::DescribeAclsResponse& response, std::set<rights::Acl>& to) {
     for (const auto& resource : response.resources)
@@ -68,7 +86,7 @@ void add_described_acls(const kafka::DescribeAclsResponse& response, std::set<ri
 }
 
 SyncRequests acl_changes(const metadata::Image& image, const metadata::Link& link,
-                         const std::set<rights::Acl>& source) {
+                         const std::set<rights::Acl>& source, Notes& errors) {
     struct Rows {
         std::vector<kafka::CreateAclsRequest::AclCreation> denying, allowing;
 
@@ -78,14 +96,20 @@ SyncRequests acl_changes(const metadata::Image& image, const metadata::Link& lin
         }
     };
     Rows added, removed;
-    for (const rights::Acl& acl : source)
+    const auto withheld = types_with_lost_denials(source, errors);
+    for (const rights::Acl& acl : source) {
+        if (acl.permission != rights::Permission::deny && withheld.contains(acl.pattern.type))
+            continue;
         if (!rights::validation_error(acl).empty() || !image.acls()->contains(acl)) added.add(acl);
+    }
     for (const rights::Acl& acl : link.rights->acls)
         if (!source.contains(acl)) removed.add(acl);
+    // Additions come first: with allow.everyone.if.no.acl.found, a resource that is left without an
+    // ACL for a moment is open to everybody.
     SyncRequests requests;
     add_in_batches(std::move(added.denying), &kafka::SyncLinkRequest::added_acls, requests);
-    add_in_batches(std::move(removed.allowing), &kafka::SyncLinkRequest::removed_acls, requests);
     add_in_batches(std::move(added.allowing), &kafka::SyncLinkRequest::added_acls, requests);
+    add_in_batches(std::move(removed.allowing), &kafka::SyncLinkRequest::removed_acls, requests);
     add_in_batches(std::move(removed.denying), &kafka::SyncLinkRequest::removed_acls, requests);
     return requests;
 }
@@ -116,6 +140,23 @@ SyncRequests quota_changes(
     SyncRequests requests;
     add_in_batches(std::move(changes), &kafka::SyncLinkRequest::quotas, requests);
     return requests;
+}
+
+kafka::SyncLinkRequest applied_rights(const metadata::Image& image, const metadata::Link& link,
+                                      kafka::SyncLinkRequest request) {
+    const auto is_owned = [&link](const auto& row) {
+        return link.rights->acls.contains(controller::acl_to_create(row));
+    };
+    std::erase_if(request.added_acls, [&](const auto& row) { return !is_owned(row); });
+    std::erase_if(request.removed_acls, is_owned);
+    std::erase_if(request.quotas, [&image](const auto& row) {
+        const auto entity = controller::quota_entity_of(row.entity);
+        const auto quota = rights::quota(row.key);
+        if (!entity || !quota) return true;
+        const auto current = image.quotas()->of(*quota, *entity);
+        return row.remove ? current.has_value() : current != row.value;
+    });
+    return request;
 }
 
 }  // namespace links

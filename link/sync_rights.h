@@ -15,13 +15,21 @@ namespace links {
 void add_described_acls(const kafka::DescribeAclsResponse&, std::set<rights::Acl>& to);
 
 /// The requests must be applied in order, and none after one that has failed. No state in between
-/// allows what both the old and the new ACLs deny.
+/// allows what both the old and the new ACLs deny. A DENY that can't be stored here is added to
+/// `errors`, and no ALLOW for its type of resource is then added.
 std::vector<kafka::SyncLinkRequest> acl_changes(const metadata::Image&, const metadata::Link&,
-                                                const std::set<rights::Acl>& source);
+                                                const std::set<rights::Acl>& source, Notes& errors);
 
 /// Quotas that can't be copied are added to `left_out`.
 std::vector<kafka::SyncLinkRequest> quota_changes(
     const metadata::Image&, const metadata::Link&,
     const std::vector<kafka::DescribeClientQuotasResponse::EntryData>& source, Notes& left_out);
+
+/// Those of the request's changes of ACLs and quotas that the metadata now has.
+kafka::SyncLinkRequest applied_rights(const metadata::Image&, const metadata::Link&,
+                                      kafka::SyncLinkRequest);
+
+/// "user=ann client-id=<default>"
+std::string entity_text(const std::vector<kafka::QuotaEntityPart>&);
 
 }  // namespace links

@@ -28,14 +28,16 @@ class RightsSyncTest : public testing::Test, protected SyncFixture {
         cluster.replay({metadata::quota_record(rate, entity, value)});
         if (by_link) cluster.replay({metadata::link_quota_record("old", rate, entity, true)});
     }
-    std::vector<std::string> changes(const std::set<rights::Acl>& source) const {
+    std::vector<std::string> changes(const std::set<rights::Acl>& source) {
         std::vector<std::string> out;
-        for (const auto& request : acl_changes(image(), link(), source)) {
+        for (const auto& request : acl_changes(image(), link(), source, errors)) {
             for (const auto& row : request.added_acls) out.push_back("+" + row.principal);
             for (const auto& row : request.removed_acls) out.push_back("-" + row.principal);
         }
         return out;
     }
+
+    Notes errors;
 };
 
 TEST_F(RightsSyncTest, RemovesOnlyTheAclsThatTheLinkCreated) {
@@ -44,7 +46,7 @@ TEST_F(RightsSyncTest, RemovesOnlyTheAclsThatTheLinkCreated) {
     store(acl("copied"), true);
     store(acl("revoked"), true);
     EXPECT_THAT(changes({acl("both"), acl("copied"), acl("new")}),
-                testing::ElementsAre("-User:revoked", "+User:new"));
+                testing::ElementsAre("+User:new", "-User:revoked"));
 }
 
 TEST_F(RightsSyncTest, NoStepBetweenTwoSetsOfAclsAllowsMoreThanEither) {
@@ -52,7 +54,7 @@ TEST_F(RightsSyncTest, NoStepBetweenTwoSetsOfAclsAllowsMoreThanEither) {
     store(acl("old-allow"), true);
     store(acl("old-deny", deny), true);
     EXPECT_THAT(changes({acl("new-allow"), acl("new-deny", deny)}),
-                testing::ElementsAre("+User:new-deny", "-User:old-allow", "+User:new-allow",
+                testing::ElementsAre("+User:new-deny", "+User:new-allow", "-User:old-allow",
                                      "-User:old-deny"));
 }
 
@@ -60,6 +62,43 @@ TEST_F(RightsSyncTest, LeavesAnAclOfAnUnknownTypeForTheControllerToReject) {
     rights::Acl foreign = acl("ann");
     foreign.pattern.type = static_cast<rights::ResourceType>(77);
     EXPECT_THAT(changes({foreign}), testing::ElementsAre("+User:ann"));
+}
+
+TEST_F(RightsSyncTest, WithholdsTheAllowsThatAnInvalidDenyCouldHaveLimited) {
+    rights::Acl denial = acl("denied", rights::Permission::deny);
+    denial.host = "10.0.0.0/255.0.0.0";
+    rights::Acl for_group = acl("member");
+    for_group.pattern.type = rights::ResourceType::group;
+    store(acl("revoked"), true);
+    EXPECT_THAT(changes({denial, acl("reader"), for_group}),
+                testing::ElementsAre("+User:denied", "+User:member", "-User:revoked"));
+    EXPECT_THAT(errors.text(), testing::HasSubstr("User:denied"));
+}
+
+TEST_F(RightsSyncTest, ADenyOfAnUnknownOperationWithholdsNothing) {
+    rights::Acl denial = acl("denied", rights::Permission::deny);
+    denial.operation = static_cast<rights::Operation>(77);
+    EXPECT_THAT(changes({denial, acl("reader")}), testing::Contains("+User:reader"));
+    EXPECT_TRUE(errors.empty());
+}
+
+TEST_F(RightsSyncTest, OnlyChangesThatTheMetadataHasCountAsApplied) {
+    store(acl("revoked"), true);
+    const auto requests = acl_changes(image(), link(), {acl("stored"), acl("rejected")}, errors);
+    ASSERT_EQ(requests.size(), 2U);
+    store(acl("stored"), true);
+    const auto added = applied_rights(image(), link(), requests.front()).added_acls;
+    ASSERT_EQ(added.size(), 1U);
+    EXPECT_EQ(added.front().principal, "User:stored");
+    EXPECT_TRUE(applied_rights(image(), link(), requests.back()).removed_acls.empty());
+
+    store({.user = "ann"}, 1, true);
+    using Quota = kafka::SyncLinkRequest::Quota;
+    const Quota stored{{{"user", "ann"}}, "producer_byte_rate", 1, false};
+    const Quota raised{stored.entity, stored.key, 2, false};
+    const Quota removed{stored.entity, stored.key, 0, true};
+    EXPECT_EQ(applied_rights(image(), link(), {.quotas = {raised, stored, removed}}).quotas,
+              std::vector{stored});
 }
 
 TEST_F(RightsSyncTest, ChangesAndRemovesOnlyTheQuotasThatTheLinkCreated) {

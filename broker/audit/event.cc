@@ -86,6 +86,10 @@ Category category_of(const Event& event) {
     // Consumers that assign their own partitions commit as an administrator does, all the time.
     if (event.operation == kafka::api_of(kafka::ApiKey::offset_commit).name)
         return Category::offsets;
+    // So does a link for each share group that reads at its source.
+    if (event.operation == kafka::api_of(kafka::ApiKey::alter_share_group_offsets).name &&
+        event.client.principal.starts_with(kLinkPrincipal))
+        return Category::offsets;
     return Category::changes;
 }
 

@@ -29,6 +29,8 @@ std::string_view name(Outcome);
 Outcome outcome_of(kafka::ErrorCode);
 
 inline constexpr std::string_view kLogin = "Login";
+/// With a link's name, the principal of the changes that the link copies from its source.
+inline constexpr std::string_view kLinkPrincipal = "Link:";
 
 /// Empty fields are unknown.
 struct Client {

@@ -43,6 +43,14 @@ TEST(AuditEvent, HasABoundedSize) {
     EXPECT_EQ(event.details.back(), (Details::value_type{"omitted", "85"}));
 }
 
+TEST(AuditEvent, ALinksStartOffsetsDoNotEvictChanges) {
+    const auto category = [](const char* principal) {
+        return category_of({.client = {principal}, .operation = "AlterShareGroupOffsets"});
+    };
+    EXPECT_EQ(category("User:ann"), Category::changes);
+    EXPECT_EQ(category("Link:old"), Category::offsets);
+}
+
 TEST(AuditEvent, OnlyWhatMayHaveChangedSomethingIsAChange) {
     const auto category = [](const char* operation, Outcome outcome) {
         return category_of({.operation = operation, .outcome = outcome});

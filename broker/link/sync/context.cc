@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "broker/audit/event.h"
 #include "broker/membership/controller_link.h"
 #include "broker/replicas/metadata_follower.h"
 #include "kafka/header.h"
@@ -16,9 +17,11 @@ constexpr std::chrono::milliseconds kHomeTimeout{10'000};
 constexpr char kSyncClientId[] = "moldau-link";
 constexpr char kSyncHost[] = "127.0.0.1";
 
-const std::shared_ptr<const Principal>& node_principal() {
-    static const auto principal = std::make_shared<const Principal>(Principal{.node = true});
-    return principal;
+std::shared_ptr<const Principal> link_principal(const metadata::Link& link) {
+    return std::make_shared<const Principal>(
+        Principal{.name = std::string(audit::kLinkPrincipal) + link.name,
+                  .authenticated = true,
+                  .node = true});
 }
 
 base::Status decode_home_response(kafka_client::Call& call, kafka::Version version,
@@ -46,6 +49,7 @@ SyncContext::SyncContext(Services& services, Local& local, KafkaClient& home,
       local_(local),
       home_(home),
       link_(std::move(link)),
+      principal_(link_principal(*link_)),
       settings_(std::move(settings)),
       report_(link_->name, local.shard),
       source_(local.shard, std::move(source)) {}
@@ -71,7 +75,7 @@ CallPtr SyncContext::node_call() const {
                                        .client_id = kSyncClientId,
                                        .client_host = kSyncHost,
                                        .listener = HttpSettings::kListener,
-                                       .principal = node_principal()});
+                                       .principal = principal_});
 }
 
 void SyncContext::send_home(base::BrokerId to, kafka_client::Call call) {
@@ -90,7 +94,7 @@ void SyncContext::send_home(base::BrokerId to, kafka_client::Call call) {
         idle_[to].push_back(std::move(connection));
         call.done(decode_home_response(call, version, *response));
     };
-    home_.send({node_principal(), std::string(kSyncHost) + ":0"}, std::move(frame.bytes),
+    home_.send({principal_, std::string(kSyncHost) + ":0"}, std::move(frame.bytes),
                guarded(std::move(done)), kHomeTimeout, std::move(connection));
 }
 
@@ -109,7 +113,12 @@ void SyncContext::apply(std::vector<kafka::SyncLinkRequest> requests, Applied do
 
 void SyncContext::apply_next(const std::shared_ptr<Application>& work) {
     if (work->sent == work->requests.size() || !work->result.ok()) {
-        auto finish = guarded([work] { work->done(std::move(work->result)); });
+        auto finish = guarded([this, work] {
+            if (work->result.ok() && image().position().index < work->index)
+                work->result =
+                    base::unavailable("this broker's metadata is behind the controller's");
+            work->done(std::move(work->result));
+        });
         if (work->index <= image().position().index) return shard().post(std::move(finish));
         return services_.metadata.when_at(work->index, shard(), std::move(finish), kHomeTimeout);
     }

@@ -39,7 +39,7 @@ class SyncContext {
 
     kafka_client::Cluster& source() { return source_; }
     SendCall to_source();
-    /// The calls have a node's rights.
+    /// The calls have a node's rights, and the link's name in the audit log.
     SendCall to_home();
     /// The context for a handler's helper that acts with a node's rights.
     CallPtr node_call() const;
@@ -67,6 +67,7 @@ class SyncContext {
     Local& local_;
     KafkaClient& home_;
     std::shared_ptr<const metadata::Link> link_;
+    const std::shared_ptr<const Principal> principal_;
     const config::LinkSettings settings_;
     SyncReport report_;
     kafka_client::Cluster source_;

@@ -4,7 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "broker/audit/changes.h"
 #include "broker/link/sync/task.h"
+#include "broker/requests/auditing.h"
 #include "link/sync_rights.h"
 
 namespace broker::linking {
@@ -18,6 +20,7 @@ struct RightsRound {
     base::Function<void(bool succeeded)> done;
     std::set<rights::Acl> acls = {};
     links::Notes notes = {};
+    links::Notes errors = {};  // fail the run, although its changes are applied
 
     void succeed(size_t count) {
         context.report().succeeded(part, count, notes);
@@ -36,16 +39,51 @@ struct RightsRound {
 };
 using RightsRoundPtr = std::shared_ptr<RightsRound>;
 
-void apply_rights(const RightsRoundPtr& round, std::vector<kafka::SyncLinkRequest> requests,
+/// Records the changes under the names of the requests by which a client would have made them.
+void audit_rights(const Call& call, const kafka::SyncLinkRequest& applied) {
+    const auto sink = [&call](kafka::ApiKey api) {
+        return audit::ChangeSink{
+            *call.local.image, [&call, api](audit::Change change) {
+                record_audit_event(call.local, {.client = audit_client(call),
+                                                .operation = std::string(kafka::api_of(api).name),
+                                                .resource_type = std::move(change.resource_type),
+                                                .resource = std::move(change.resource),
+                                                .details = std::move(change.details)});
+            }};
+    };
+    audit::describe(kafka::CreateAclsRequest{.creations = applied.added_acls}, {},
+                    sink(kafka::ApiKey::create_acls));
+    audit::describe(kafka::CreateAclsRequest{.creations = applied.removed_acls}, {},
+                    sink(kafka::ApiKey::delete_acls));
+    kafka::AlterClientQuotasRequest quotas;
+    for (const auto& row : applied.quotas)
+        quotas.entries.push_back({row.entity, {{row.key, row.value, row.remove}}});
+    audit::describe(quotas, {}, sink(kafka::ApiKey::alter_client_quotas));
+}
+
+void apply_rights(const RightsRoundPtr& round, const std::vector<kafka::SyncLinkRequest>& requests,
                   size_t count) {
-    round->context.apply(std::move(requests),
-                         [round, count](const base::Result<SyncContext::Rejections>& rejections) {
-                             if (!rejections.ok())
-                                 return round->fail(base::message(rejections.status()));
-                             for (const auto& rejection : *rejections)
-                                 round->notes.add(rejection.message, rejection.name);
-                             round->succeed(count - std::min(count, rejections->size()));
-                         });
+    auto on_applied = [round, count,
+                       requests](const base::Result<SyncContext::Rejections>& rejections) {
+        SyncContext& context = round->context;
+        const CallPtr call = context.node_call();
+        for (const auto& request : requests)
+            audit_rights(*call, links::applied_rights(context.image(), context.link(), request));
+        if (!rejections.ok()) {
+            record_audit_event(call->local, {.client = audit_client(*call),
+                                             .operation = "SyncLink",
+                                             .resource_type = "link",
+                                             .resource = context.link().name,
+                                             .outcome = audit::Outcome::unknown,
+                                             .details = {{"part", round->part}}});
+            return round->fail(base::message(rejections.status()));
+        }
+        if (!round->errors.empty()) return round->fail(round->errors.text());
+        for (const auto& rejection : *rejections)
+            round->notes.add(rejection.message, rejection.name);
+        round->succeed(count - std::min(count, rejections->size()));
+    };
+    round->context.apply(requests, std::move(on_applied));
 }
 
 void describe_acls(const RightsRoundPtr& round, rights::ResourceType type, Continuation next) {
@@ -84,7 +122,8 @@ void apply_acls(const RightsRoundPtr& round) {
     SyncContext& context = round->context;
     if (!round->acls.empty() && !context.broker_settings().authorizer)
         round->notes.add("they have no effect until this cluster has an authorizer");
-    apply_rights(round, links::acl_changes(context.image(), context.link(), round->acls),
+    apply_rights(round,
+                 links::acl_changes(context.image(), context.link(), round->acls, round->errors),
                  round->acls.size());
 }
 
