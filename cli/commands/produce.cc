@@ -259,8 +259,6 @@ base::Status Produce::not_acknowledged(const Deliveries& deliveries) const {
             "To raise the limit" +
             (limits_.max_message_bytes ? " of " + bytes_text(*limits_.max_message_bytes) : "") +
             ": moldau topic alter " + topic + " --set max.message.bytes=BYTES";
-    if (deliveries.first_error == RD_KAFKA_RESP_ERR_POLICY_VIOLATION)
-        advice = "A link's copy is read-only until it is promoted: moldau link list";
     if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP)
         advice = "To give them the current time: --ignore timestamp";
     if (deliveries.first_error == RD_KAFKA_RESP_ERR_POLICY_VIOLATION)
