@@ -87,7 +87,11 @@ kafka::OffsetCommitRequest PositionSync::plan(const std::string& group, const Po
             needed = by_link || seen.overrides;
             if (!needed) remarks.add("groups that have read further here keep their place", group);
         } else if (!needed && ours->offset == offset) {
-            needed = state.refreshing || (!home.had_members && ours->metadata != wanted.metadata);
+            needed = (state.refreshing && !home.is_share_group) ||
+                     (!home.had_members && ours->metadata != wanted.metadata);
+        } else if (!needed) {
+            // Beyond the copy's end. After a reversal it may refer to records that were cut.
+            needed = copy.cut && seen.overrides;
         }
         if (needed) add_to_commit(commit, partition, offset, wanted.metadata);
         else seen.overrides = false;

@@ -25,6 +25,9 @@ struct HomeGroup {
     bool has_members = false;
     bool had_members = false;
     Positions positions = {};
+    /// Its positions are start offsets. They don't expire, and setting one again would discard the
+    /// acknowledgements beyond it.
+    bool is_share_group = false;
 };
 
 /// A copied partition whose positions are synced.

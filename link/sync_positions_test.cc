@@ -124,6 +124,21 @@ TEST_F(PositionSyncTest, CommitsAgainBeforeAPositionExpires) {
     EXPECT_EQ(sync(), -1);
 }
 
+TEST_F(PositionSyncTest, DoesNotSetAShareGroupsStartOffsetAgain) {
+    home.is_share_group = true;
+    source[partition] = {70};
+    EXPECT_EQ(sync(), 70);
+    now += kRefreshMs;
+    EXPECT_EQ(sync(), -1);
+}
+
+TEST_F(PositionSyncTest, AfterAReversalNoPositionStaysBeyondTheEndOfTheCopy) {
+    copies[partition] = {.end = 110, .cut = {{100, 4}}};
+    consume_here(150, 3);
+    source[partition] = {300};
+    EXPECT_EQ(sync(), 110) << "after a failover it would skip the records from 110 to 149";
+}
+
 TEST_F(PositionSyncTest, AfterAReversalTheSourcesPositionReplacesTheOldOne) {
     copies[partition].cut = {100, 4};
     consume_here(150, 3);

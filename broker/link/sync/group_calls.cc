@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "kafka/messages/alter_share_group_offsets.h"
+#include "kafka/messages/describe_share_group_offsets.h"
 #include "kafka/messages/offset_fetch.h"
 
 namespace broker::linking {
@@ -17,6 +19,14 @@ constexpr size_t kMaxGroupCalls = 16;
 constexpr kafka::Versions kFetchManyGroups{8, 9};
 constexpr kafka::Versions kFetchOneGroup{2, 7};
 
+void add_group(const std::string& group, links::Positions positions, kafka::ErrorCode error,
+               const std::optional<std::string>& message, FetchedPositions& to) {
+    // A group that was deleted since it was listed has no positions.
+    if (error == kafka::ErrorCode::none || error == kafka::ErrorCode::group_id_not_found)
+        to.groups[group] = std::move(positions);
+    else to.errors.add("positions can't be read (" + error_text(error, message) + ")", group);
+}
+
 void add_positions(const std::string& group, kafka::ErrorCode error, const auto& topics,
                    FetchedPositions& to) {
     links::Positions positions;
@@ -29,10 +39,21 @@ void add_positions(const std::string& group, kafka::ErrorCode error, const auto&
                     row.committed_offset, row.committed_leader_epoch, row.metadata.value_or(""),
                     unstable};
         }
-    // A group that was deleted since it was listed has no positions.
-    if (error == kafka::ErrorCode::none || error == kafka::ErrorCode::group_id_not_found)
-        to.groups[group] = std::move(positions);
-    else to.errors.add("positions can't be read (" + error_text(error) + ")", group);
+    add_group(group, std::move(positions), error, std::nullopt, to);
+}
+
+void add_start_offsets(const kafka::DescribeShareGroupOffsetsResponse::Group& group,
+                       FetchedPositions& to) {
+    links::Positions positions;
+    kafka::ErrorCode error = group.error_code;
+    for (const auto& topic : group.topics)
+        for (const auto& row : topic.partitions) {
+            if (row.error_code != kafka::ErrorCode::none) error = row.error_code;
+            else if (row.start_offset >= 0)
+                positions[{topic.topic_name, row.partition_index}] = {row.start_offset,
+                                                                      row.leader_epoch};
+        }
+    add_group(group.group_id, std::move(positions), error, group.error_message, to);
 }
 
 void add_call_error(const base::Status& error, const GroupNames& groups, FetchedPositions& to) {
@@ -42,7 +63,7 @@ void add_call_error(const base::Status& error, const GroupNames& groups, Fetched
 
 struct PositionsBatch {
     SendCall send;
-    base::BrokerId coordinator;
+    GroupRoute route;
     GroupNames groups;
     bool require_stable = false;
     FetchedPositions* to = nullptr;
@@ -62,7 +83,7 @@ void fetch_one_by_one(const std::shared_ptr<const PositionsBatch>& batch, Contin
         kafka::OffsetFetchRequest request{.group_id = batch->groups[i],
                                           .topics = std::nullopt,
                                           .require_stable = batch->require_stable};
-        batch->send(batch->coordinator,
+        batch->send(batch->route.coordinator,
                     kafka_client::make_call<kafka::OffsetFetchResponse>(
                         std::move(request), std::move(on_reply), {.versions = kFetchOneGroup}));
     };
@@ -81,9 +102,55 @@ void fetch_batch(const std::shared_ptr<const PositionsBatch>& batch, Continuatio
                 add_positions(row.group_id, row.error_code, row.topics, *batch->to);
         done();
     };
-    batch->send(batch->coordinator,
+    batch->send(batch->route.coordinator,
                 kafka_client::make_call<kafka::OffsetFetchResponse>(
                     std::move(request), std::move(on_reply), {.versions = kFetchManyGroups}));
+}
+
+void fetch_share_batch(const std::shared_ptr<const PositionsBatch>& batch, Continuation done) {
+    using Response = kafka::DescribeShareGroupOffsetsResponse;
+    constexpr kafka::Version without_lag = 0;  // which would need the partitions' leaders
+    kafka::DescribeShareGroupOffsetsRequest request;
+    for (const std::string& group : batch->groups)
+        request.groups.push_back({.group_id = group, .topics = std::nullopt});
+    auto on_reply = [batch, done = std::move(done)](
+                        const base::Result<kafka_client::Reply<Response>>& reply) mutable {
+        if (!reply.ok()) add_call_error(reply.status(), batch->groups, *batch->to);
+        else
+            for (const auto& row : reply->response.groups) add_start_offsets(row, *batch->to);
+        done();
+    };
+    batch->send(batch->route.coordinator,
+                kafka_client::make_call<Response>(std::move(request), std::move(on_reply),
+                                                  {.versions = {0, without_lag}}));
+}
+
+std::string first_partition_error(const auto& topics) {
+    for (const auto& topic : topics)
+        for (const auto& row : topic.partitions)
+            if (row.error_code != kafka::ErrorCode::none) return error_text(row.error_code);
+    return {};
+}
+
+std::string store_error(const kafka::OffsetCommitResponse& response) {
+    return first_partition_error(response.topics);
+}
+
+std::string store_error(const kafka::AlterShareGroupOffsetsResponse& response) {
+    if (response.error_code == kafka::ErrorCode::none)
+        return first_partition_error(response.responses);
+    return error_text(response.error_code, response.error_message);
+}
+
+template <class Response, class Request>
+kafka_client::Call store_call(Request request, base::Function<void(const std::string&)> done,
+                              kafka::Version newest) {
+    auto on_reply =
+        [done = std::move(done)](const base::Result<kafka_client::Reply<Response>>& reply) mutable {
+            done(reply.ok() ? store_error(reply->response) : base::message(reply.status()));
+        };
+    return kafka_client::make_call<Response>(std::move(request), std::move(on_reply),
+                                             {.versions = {0, newest}});
 }
 
 }  // namespace
@@ -116,20 +183,37 @@ void list_groups(const SendCall& send, std::vector<base::BrokerId> brokers, List
 void fetch_positions(const SendCall& send, const GroupsByCoordinator& groups, bool require_stable,
                      FetchedPositions& to, Continuation done) {
     std::vector<std::shared_ptr<PositionsBatch>> batches;
-    for (const auto& [coordinator, names] : groups)
+    for (const auto& [route, names] : groups)
         for (size_t i = 0; i < names.size(); ++i) {
             if (i % kGroupsPerFetch == 0)
                 batches.push_back(std::make_shared<PositionsBatch>(
-                    PositionsBatch{send, coordinator, {}, require_stable, &to}));
+                    PositionsBatch{send, route, {}, require_stable, &to}));
             batches.back()->groups.push_back(names[i]);
         }
     const size_t count = batches.size();
     for_each_async(
         count, kMaxGroupCalls,
         [batches = std::move(batches)](size_t i, Continuation next) {
-            fetch_batch(batches[i], std::move(next));
+            if (batches[i]->route.share) fetch_share_batch(batches[i], std::move(next));
+            else fetch_batch(batches[i], std::move(next));
         },
         std::move(done));
+}
+
+void store_positions(const SendCall& send, GroupRoute route, kafka::OffsetCommitRequest commit,
+                     base::Function<void(const std::string& error)> done) {
+    constexpr kafka::Version last_with_names = 9;
+    if (!route.share)
+        return send(route.coordinator, store_call<kafka::OffsetCommitResponse>(
+                                           std::move(commit), std::move(done), last_with_names));
+    kafka::AlterShareGroupOffsetsRequest request{.group_id = commit.group_id};
+    for (const auto& topic : commit.topics) {
+        request.topics.push_back({.topic_name = topic.name});
+        for (const auto& row : topic.partitions)
+            request.topics.back().partitions.push_back({row.partition_index, row.committed_offset});
+    }
+    send(route.coordinator,
+         store_call<kafka::AlterShareGroupOffsetsResponse>(std::move(request), std::move(done), 0));
 }
 
 }  // namespace broker::linking

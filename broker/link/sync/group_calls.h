@@ -1,4 +1,4 @@
-// Reads the groups of the source or of this cluster.
+// Reads and changes the groups of the source or of this cluster.
 #pragma once
 #include <map>
 #include <string>
@@ -15,6 +15,8 @@ struct ListedGroups {
     struct Group {
         kafka::ListGroupsResponse::ListedGroup row;
         base::BrokerId coordinator;
+
+        bool is_share_group() const { return row.protocol_type == "share"; }
     };
     std::map<std::string, Group> groups;
     links::Notes errors;  // if there are any, groups may be missing
@@ -27,10 +29,23 @@ struct FetchedPositions {
     std::map<std::string, links::Positions> groups;  // those that were read in full
     links::Notes errors;                             // of the others
 };
-using GroupsByCoordinator = std::map<base::BrokerId, std::vector<std::string>>;
-/// Reads all positions of the groups. Without `require_stable`, a position that a transaction is
-/// committing has its previous value. `to` must live until `done` runs.
+/// Groups that can be read with one request.
+struct GroupRoute {
+    base::BrokerId coordinator;
+    bool share = false;
+
+    auto operator<=>(const GroupRoute&) const = default;
+};
+using GroupsByCoordinator = std::map<GroupRoute, std::vector<std::string>>;
+/// Reads all positions of the groups; those of a share group are its start offsets. Without
+/// `require_stable`, a position that a transaction is committing has its previous value. `to` must
+/// live until `done` runs.
 void fetch_positions(const SendCall&, const GroupsByCoordinator&, bool require_stable,
                      FetchedPositions& to, Continuation done);
+
+/// Commits the positions, or makes them a share group's start offsets. `done` gets the first error,
+/// or an empty text.
+void store_positions(const SendCall&, GroupRoute, kafka::OffsetCommitRequest,
+                     base::Function<void(const std::string& error)> done);
 
 }  // namespace broker::linking

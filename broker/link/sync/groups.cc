@@ -17,6 +17,11 @@ namespace {
 
 constexpr size_t kMaxCommitsInFlight = 16;
 constexpr int64_t kMaxPositionRefreshMs = 3'600'000;
+/// A broker grants a node's rights only to a caller that has shown a node's certificate.
+constexpr char kUntrustedBroker[] =
+    "other brokers here deny the link's requests (with an authorizer, the controller listener "
+    "needs "
+    "TLS)";
 
 /// kNoBroker if the group's partition has no leader, or doesn't exist yet.
 base::BrokerId home_coordinator(const metadata::Image& image, const std::string& group) {
@@ -56,13 +61,6 @@ void add_if_behind(const ListedGroups& listed, const std::string& group,
     }
 }
 
-kafka::ErrorCode first_error(const kafka::OffsetCommitResponse& response) {
-    for (const auto& topic : response.topics)
-        for (const auto& partition : topic.partitions)
-            if (partition.error_code != kafka::ErrorCode::none) return partition.error_code;
-    return kafka::ErrorCode::none;
-}
-
 /// A position that arrives after the cut-over could replace a consumer's own.
 void remove_cut_over_topics(const metadata::Image& image, kafka::OffsetCommitRequest& commit) {
     std::erase_if(commit.topics, [&](const auto& row) {
@@ -82,9 +80,14 @@ struct GroupSync::Round {
     ListedGroups source_groups = {};
     FetchedPositions source_positions = {};
     std::set<std::string> groups = {};  // those to sync
+    std::set<std::string> share_groups = {};
     ListedGroups home_groups = {};
     FetchedPositions home_positions = {};
     std::vector<kafka::OffsetCommitRequest> commits = {};
+
+    GroupRoute home_route(const metadata::Image& image, const std::string& group) const {
+        return {home_coordinator(image, group), share_groups.contains(group)};
+    }
 };
 
 GroupSync::GroupSync(SyncContext& context)
@@ -135,9 +138,8 @@ void GroupSync::read_source(const RoundPtr& round, const kafka::MetadataResponse
         GroupsByCoordinator selected;
         for (const auto& [group, listed] : round->source_groups.groups) {
             if (!context_.settings().groups.matches(group)) continue;
-            if (listed.row.protocol_type == "share")
-                round->remarks.add("the positions of share groups are not copied", group);
-            else selected[listed.coordinator].push_back(group);
+            if (listed.is_share_group()) round->share_groups.insert(group);
+            selected[{listed.coordinator, listed.is_share_group()}].push_back(group);
         }
         fetch_positions(context_.to_source(), selected, round->draining, round->source_positions,
                         [this, round] { read_ends(round); });
@@ -152,6 +154,8 @@ void GroupSync::read_ends(const RoundPtr& round) {
     const auto on_ends = [this, round](const handlers::EndOffsets& ends) {
         for (const auto& [partition, end] : ends) {
             const auto topic = context_.image().topic(partition.topic);
+            if (topic && end.error == kafka::ErrorCode::topic_authorization_failed)
+                round->outcome.errors.add(kUntrustedBroker, topic->name);
             if (!topic || end.error != kafka::ErrorCode::none) continue;
             const auto range = round->outcome.copies.find({topic->name, partition.index});
             if (range != round->outcome.copies.end()) range->second.end = end.offset;
@@ -195,12 +199,15 @@ void GroupSync::read_home_groups(const RoundPtr& round) {
     list_groups(context_.to_home(), std::move(brokers), round->home_groups, [this, round] {
         if (round->reversed && round->source_groups.errors.empty() &&
             round->source_positions.errors.empty())
-            for (const auto& [group, listed] : round->home_groups.groups)
-                if (listed.row.protocol_type != "share") round->groups.insert(group);
+            for (const auto& [group, listed] : round->home_groups.groups) {
+                if (!round->groups.insert(group).second) continue;
+                if (listed.is_share_group()) round->share_groups.insert(group);
+                else round->share_groups.erase(group);
+            }
         GroupsByCoordinator selected;
         for (const std::string& group : round->groups) {
-            const base::BrokerId coordinator = home_coordinator(context_.image(), group);
-            if (coordinator != metadata::kNoBroker) selected[coordinator].push_back(group);
+            const GroupRoute route = round->home_route(context_.image(), group);
+            if (route.coordinator != metadata::kNoBroker) selected[route].push_back(group);
             else round->outcome.errors.add("groups without a coordinator here", group);
         }
         fetch_positions(context_.to_home(), selected, false, round->home_positions,
@@ -210,8 +217,9 @@ void GroupSync::read_home_groups(const RoundPtr& round) {
 
 void GroupSync::commit_all(const RoundPtr& round) {
     for (auto& [group, positions] : round->home_positions.groups) {
-        auto commit = positions_.plan(group, round->source_positions.groups[group],
-                                      home_group(round->home_groups, group, std::move(positions)),
+        links::HomeGroup home = home_group(round->home_groups, group, std::move(positions));
+        home.is_share_group = round->share_groups.contains(group);
+        auto commit = positions_.plan(group, round->source_positions.groups[group], home,
                                       round->outcome.copies, context_.shard().now(),
                                       round->outcome.unsettled, round->remarks);
         if (!commit.topics.empty()) round->commits.push_back(std::move(commit));
@@ -236,26 +244,18 @@ void GroupSync::commit_all(const RoundPtr& round) {
 
 void GroupSync::commit(const RoundPtr& round, kafka::OffsetCommitRequest request,
                        Continuation done) {
-    using Response = kafka::OffsetCommitResponse;
-    constexpr kafka::Version last_with_names = 9;
     remove_cut_over_topics(context_.image(), request);
     if (request.topics.empty()) return context_.shard().post(context_.guarded(std::move(done)));
-    auto on_reply = [this, round, request, done = std::move(done)](
-                        const base::Result<kafka_client::Reply<Response>>& reply) mutable {
-        const auto code = reply.ok() ? first_error(reply->response) : kafka::ErrorCode::none;
-        if (reply.ok() && code == kafka::ErrorCode::none)
-            positions_.on_committed(request, context_.shard().now());
+    auto on_stored = [this, round, request,
+                      done = std::move(done)](const std::string& error) mutable {
+        if (error.empty()) positions_.on_committed(request, context_.shard().now());
         else
-            round->outcome.errors.add(
-                "positions can't be committed here (" +
-                    (reply.ok() ? error_text(code) : base::message(reply.status())) + ")",
-                request.group_id);
+            round->outcome.errors.add("positions can't be committed here (" + error + ")",
+                                      request.group_id);
         done();
     };
-    const base::BrokerId coordinator = home_coordinator(context_.image(), request.group_id);
-    context_.to_home()(coordinator,
-                       kafka_client::make_call<Response>(std::move(request), std::move(on_reply),
-                                                         {.versions = {0, last_with_names}}));
+    const GroupRoute route = round->home_route(context_.image(), request.group_id);
+    store_positions(context_.to_home(), route, std::move(request), std::move(on_stored));
 }
 
 void GroupSync::finish(Round& round) {

@@ -9,7 +9,8 @@
 
 namespace broker::linking {
 
-/// Commits the positions of the source's groups here, by the rules of links::PositionSync.
+/// Commits the positions of the source's groups here, and sets the start offsets of its share
+/// groups, by the rules of links::PositionSync.
 class GroupSync {
   public:
     using Done = base::Function<void(bool succeeded)>;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/link/sync/group_options.h"
 #include "broker/link/sync/rights.h"
 
 namespace broker::linking {
@@ -34,6 +35,10 @@ SyncParts::SyncParts(SyncContext& context)
     if (context.settings().sync_acls)
         add([this, &context](base::Function<void(bool)> done) {
             sync_acls(context, topics.source_is_moldau(), std::move(done));
+        });
+    if (context.settings().sync_groups)
+        add([&context](base::Function<void(bool)> done) {
+            sync_group_options(context, std::move(done));
         });
     if (context.settings().sync_quotas)
         add([&context](base::Function<void(bool)> done) { sync_quotas(context, std::move(done)); });

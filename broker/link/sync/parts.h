@@ -15,7 +15,8 @@ struct SyncParts {
     explicit SyncParts(SyncContext&);
 
     void start();
-    /// Calls `done` once ACLs and quotas have been synced again, as far as the link copies them.
+    /// Calls `done` once ACLs, quotas and groups' options have been synced again, as far as the
+    /// link copies them.
     void sync_rights_now(Continuation done);
 
     TopicSync topics;
