@@ -59,7 +59,7 @@ moldau_library(cli
         commands/schema_import.cc
         commands/link.cc commands/link_checks.cc commands/link_cut_over.cc
         links/link_check.cc links/link_flags.cc links/link_requests.cc links/link_reversal.cc links/link_verify.cc
-        links/link_view.cc links/link_wait.cc links/log_cursor.cc links/source_survey.cc
+        links/link_view.cc links/link_wait.cc links/log_cursor.cc links/rights_verify.cc links/source_survey.cc
         help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
         local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
         node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc

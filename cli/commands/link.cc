@@ -85,7 +85,7 @@ struct LinkAlter : LinkCommand {
         ASSIGN_OR_RETURN(const DescribedLink link, describe());
         for (const kafka::ConfigValue& old : link.options)
             if ((old.name.starts_with("sasl.") || old.name.starts_with("ssl.") ||
-                 old.name == "security.protocol") &&
+                 old.name.starts_with("https.") || old.name == "security.protocol") &&
                 std::ranges::count(request.options, old.name, &kafka::ConfigValue::name) == 0)
                 request.options.push_back({old.name, std::nullopt});
         return base::ok();

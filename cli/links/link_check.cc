@@ -105,9 +105,8 @@ class LinkChecker {
         std::map<std::string, Names> by_type;
         for (const ListedGroup& group : source_.groups)
             by_type[group.group_type].push_back(group.group_id);
-        add_for(by_type["share"], warning, "the state of share groups is not copied",
-                "Let them finish their queues. Then: moldau group seek GROUP TOPIC --share --to "
-                "end");
+        add_for(by_type["share"], warning, "only the start offsets of share groups are copied",
+                "Records beyond them are delivered again, even if they were acknowledged.");
         add_for(by_type["streams"], warning, "Moldau has no streams groups",
                 "Run these applications with group.protocol=classic here.");
     }

@@ -1,12 +1,13 @@
 #include "cli/links/link_verify.h"
 
 #include <algorithm>
+#include <iterator>
 #include <thread>
 
 #include "cli/cluster/describe.h"
 #include "cli/cluster/groups.h"
 #include "cli/links/log_cursor.h"
-#include "cli/links/source_survey.h"
+#include "cli/links/rights_verify.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
 #include "link/sync_topics.h"
@@ -14,6 +15,29 @@
 
 namespace cli {
 namespace {
+
+/// The commits of a group, or the start offsets of a share group.
+base::Result<TopicOffsets> positions_of(KafkaClient& client, const ListedGroup& group) {
+    if (group.group_type != "share") return fetch_commits(client, group.group_id);
+    ASSIGN_OR_RETURN(const auto offsets, fetch_share_offsets(client, group.group_id));
+    TopicOffsets out;
+    for (const auto& [partition, offset] : offsets) {
+        RETURN_IF_ERROR(check_error(offset.error_code, "can't read the start offset of group '" +
+                                                           group.group_id + "' in " +
+                                                           partition_text(partition)));
+        if (offset.start) out[partition] = *offset.start;
+    }
+    return out;
+}
+
+constexpr std::chrono::milliseconds recheck_pause{200};
+
+/// A link syncs at intervals, so a difference counts only if it lasts until then.
+Deadline end_of_grace(int64_t interval_ms) {
+    constexpr std::chrono::milliseconds margin{1000}, max_wait{30'000};
+    return std::chrono::steady_clock::now() +
+           std::min(std::chrono::milliseconds(2 * interval_ms) + margin, max_wait);
+}
 
 class LinkVerifier {
   public:
@@ -49,7 +73,13 @@ class LinkVerifier {
             out_.topics.back().differences = static_cast<int64_t>(out_.differences.size() - before);
         }
         progress_.tell("comparing groups", std::nullopt);
-        RETURN_IF_ERROR(compare_groups());
+        if (settings_.sync_groups) RETURN_IF_ERROR(compare_groups());
+        // After the cut-over, this cluster's rights are its own.
+        if (options_.whole_link && link_.state != base::LinkState::finished) {
+            progress_.tell("comparing ACLs and quotas", std::nullopt);
+            if (settings_.sync_acls) verify_rights("ACLs", read_all_acls);
+            if (settings_.sync_quotas) verify_rights("quotas", read_all_quotas);
+        }
         return std::move(out_);
     }
 
@@ -99,7 +129,9 @@ class LinkVerifier {
         const bool has_synced_options =
             !cut_over && settings_.sync_topic_configs && topic.name != settings_.schemas_topic;
         for (const auto& [name, value] : theirs)
-            if (has_synced_options && ours[name] != value)
+            // Without follow.log.start, the copy may keep a longer retention.
+            if (has_synced_options && ours[name] != value &&
+                (settings_.follow_log_start || !name.starts_with("retention.")))
                 differ(topic.name,
                        fmt::format("{} is {} at the source, and {} here", name, value, ours[name]));
         const bool compacted =
@@ -180,39 +212,58 @@ class LinkVerifier {
         return base::ok();
     }
 
-    /// Offsets are synced at intervals, so a difference counts only if it lasts.
+    template <class Read>
+    void verify_rights(const std::string& kind, Read read) {
+        const auto compare = [&]() -> base::Result<RightsComparison> {
+            ASSIGN_OR_RETURN(const auto theirs, at_source([&] { return read(source_); }));
+            ASSIGN_OR_RETURN(const auto ours, at_copy([&] { return read(copy_); }));
+            return compare_rights(theirs, ours);
+        };
+        const Deadline end = end_of_grace(settings_.sync_interval_ms);
+        auto result = compare();
+        while (result.ok() && !result->differences.empty() &&
+               std::chrono::steady_clock::now() < end) {
+            std::this_thread::sleep_for(recheck_pause);
+            result = compare();
+        }
+        if (!result.ok()) {
+            const std::string reason = base::message(result.status());
+            out_.notes.push_back(kind +
+                                 " were not compared: " + reason.substr(0, reason.find('\n')));
+            return;
+        }
+        std::ranges::move(result->differences, std::back_inserter(out_.differences));
+        std::ranges::move(result->notes, std::back_inserter(out_.notes));
+    }
+
     base::Status compare_groups() {
-        constexpr std::chrono::milliseconds pause{200}, margin{1000}, max_wait{30'000};
         ASSIGN_OR_RETURN(const auto groups, at_source([&] { return list_groups(source_); }));
-        std::map<std::string, TopicOffsets> pending;
+        std::vector<std::pair<ListedGroup, TopicOffsets>> pending;
         for (const ListedGroup& group : groups) {
-            if (!has_linked_offsets(group, settings_)) continue;
+            if (!settings_.groups.matches(group.group_id)) continue;
             ASSIGN_OR_RETURN(TopicOffsets offsets,
-                             at_source([&] { return fetch_commits(source_, group.group_id); }));
+                             at_source([&] { return positions_of(source_, group); }));
             std::erase_if(offsets, [&](const auto& one) { return !copies_.contains(one.first); });
-            if (!offsets.empty()) pending[group.group_id] = std::move(offsets);
+            if (!offsets.empty()) pending.emplace_back(group, std::move(offsets));
         }
         out_.groups = std::ssize(pending);
-        const auto end =
-            std::chrono::steady_clock::now() +
-            std::min(std::chrono::milliseconds(2 * settings_.sync_groups_interval_ms) + margin,
-                     max_wait);
+        const Deadline end = end_of_grace(settings_.sync_groups_interval_ms);
         for (const auto& [group, offsets] : pending) {
             ASSIGN_OR_RETURN(std::string difference, group_difference(group, offsets));
             while (!difference.empty() && std::chrono::steady_clock::now() < end) {
-                std::this_thread::sleep_for(pause);
+                std::this_thread::sleep_for(recheck_pause);
                 ASSIGN_OR_RETURN(difference, group_difference(group, offsets));
             }
-            if (!difference.empty()) differ("group " + group, difference);
+            if (!difference.empty()) differ("group " + group.group_id, difference);
         }
         return base::ok();
     }
 
     /// The offset here must lie between the source's `earlier` offset and its current one.
-    base::Result<std::string> group_difference(const std::string& group,
+    base::Result<std::string> group_difference(const ListedGroup& group,
                                                const TopicOffsets& earlier) {
-        ASSIGN_OR_RETURN(const auto here, at_copy([&] { return fetch_commits(copy_, group); }));
-        ASSIGN_OR_RETURN(auto current, at_source([&] { return fetch_commits(source_, group); }));
+        ASSIGN_OR_RETURN(const auto here, at_copy([&] { return positions_of(copy_, group); }));
+        ASSIGN_OR_RETURN(auto current, at_source([&] { return positions_of(source_, group); }));
         for (const auto& [partition, before] : earlier) {
             const base::Offset now = current.try_emplace(partition, before).first->second;
             const Copied& copied = copies_.at(partition);

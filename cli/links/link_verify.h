@@ -31,8 +31,8 @@ struct VerifyOptions {
     bool all_records = false;
 };
 
-/// Reads both clusters as a client, and compares topics, their options, records and groups'
-/// offsets. Shows its progress.
+/// Reads both clusters as a client, and compares topics, their options, records, groups'
+/// offsets, and for a whole link its ACLs and quotas. Shows its progress.
 base::Result<LinkVerification> verify_link(KafkaClient& source, KafkaClient& copy,
                                            const DescribedLink&, const VerifyOptions&);
 

@@ -8,6 +8,7 @@
 #include "cli/links/link_view.h"
 #include "cli/links/link_wait.h"
 #include "cli/links/log_cursor.h"
+#include "cli/links/rights_verify.h"
 #include "kafka/records/builder.h"
 
 namespace cli {
@@ -169,6 +170,27 @@ TEST(LinkCheck, WarnsOfFeaturesThatMoldauLacks) {
     EXPECT_EQ(check.blockers(), 0);
     EXPECT_EQ(check.findings.size(), 4U);
     EXPECT_EQ(check.duration_ms, std::nullopt);
+}
+
+TEST(LinkVerify, OnlyRightsThatThisClusterLacksAreDifferences) {
+    const auto acl = [](const std::string& user) {
+        return rights::Acl{{rights::ResourceType::topic, "orders"},
+                           "User:" + user,
+                           "*",
+                           rights::Operation::read,
+                           rights::Permission::deny};
+    };
+    const ClusterAcls source = std::vector{acl("ann"), acl("bob")};
+    const RightsComparison acls = compare_rights(source, std::vector{acl("bob"), acl("eve")});
+    ASSERT_EQ(acls.differences.size(), 1U);
+    EXPECT_NE(acls.differences.front().find("User:ann"), std::string::npos);
+    EXPECT_EQ(acls.notes, std::vector<std::string>{"the source lacks 1 ACL of this cluster"});
+    EXPECT_EQ(compare_rights(source, ClusterAcls()).notes.size(), 1U);
+
+    const ClusterQuotas theirs{{"a", 1}, {"b", 2}, {"c", 3}}, ours{{"a", 1}, {"b", 5}, {"d", 4}};
+    EXPECT_EQ(compare_rights(theirs, ours).differences,
+              (std::vector<std::string>{"quota b: it is 2 at the source, and 5 here",
+                                        "quota c: it is 3 at the source, and missing here"}));
 }
 
 }  // namespace

@@ -147,11 +147,6 @@ class SourceSurveyor {
 
 }  // namespace
 
-bool has_linked_offsets(const ListedGroup& group, const config::LinkSettings& settings) {
-    return settings.sync_groups && group.group_type != "share" &&
-           settings.groups.matches(group.group_id);
-}
-
 base::Result<SourceSurvey> survey_source(KafkaClient& source, const config::LinkSettings& settings,
                                          const Common& common) {
     return SourceSurveyor(source, settings, common).run();

@@ -12,9 +12,6 @@
 // The facts that `moldau link check` judges. An empty optional could not be read.
 namespace cli {
 
-/// Whether a link with these settings copies the group's offsets.
-bool has_linked_offsets(const ListedGroup&, const config::LinkSettings&);
-
 struct SourceSurvey {
     struct Topic {
         std::string name;

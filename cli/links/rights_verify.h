@@ -1,0 +1,30 @@
+// Compares the ACLs and quotas of a link's two clusters.
+#pragma once
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/client/kafka_client.h"
+#include "security/rights/acl.h"
+
+namespace cli {
+
+/// Sorted. Nullopt if the cluster has no authorizer.
+using ClusterAcls = std::optional<std::vector<rights::Acl>>;
+/// By a text such as "producer_byte_rate of user=ann".
+using ClusterQuotas = std::map<std::string, double>;
+
+// Each makes one attempt, for KafkaClient::retry.
+base::Result<ClusterAcls> read_all_acls(KafkaClient&);
+base::Result<ClusterQuotas> read_all_quotas(KafkaClient&);
+
+struct RightsComparison {
+    std::vector<std::string> differences;
+    std::vector<std::string> notes;
+};
+/// Those that only this cluster has are no difference: it may have its own.
+RightsComparison compare_rights(const ClusterAcls& source, const ClusterAcls& here);
+RightsComparison compare_rights(const ClusterQuotas& source, const ClusterQuotas& here);
+
+}  // namespace cli
