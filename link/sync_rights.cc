@@ -105,7 +105,7 @@ SyncRequests acl_changes(const metadata::Image& image, const metadata::Link& lin
     for (const rights::Acl& acl : link.rights->acls)
         if (!source.contains(acl)) removed.add(acl);
     // Additions come first: with allow.everyone.if.no.acl.found, a resource that is left without an
-    // ACL for a moment is open to everybody.
+    // ACL for a moment is open to all users.
     SyncRequests requests;
     add_in_batches(std::move(added.denying), &kafka::SyncLinkRequest::added_acls, requests);
     add_in_batches(std::move(added.allowing), &kafka::SyncLinkRequest::added_acls, requests);
