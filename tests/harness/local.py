@@ -61,9 +61,9 @@ class Cluster:
     def status(self) -> Any:
         return self.local("status", "-o", "json").json
 
-    def log(self) -> str:
-        """Everything that broker 0 has logged since the cluster was created."""
-        return "".join(p.read_text(encoding="utf-8") for p in self.folder.glob("broker-0/*.log"))
+    def log(self, broker: int = 0) -> str:
+        """Everything that a broker has logged since the cluster was created."""
+        return "".join(p.read_text(encoding="utf-8") for p in self.folder.glob(f"broker-{broker}/*.log"))
 
     def voters(self, to: int = 0) -> list[int]:
         """The voting controllers as broker `to` reports them; empty while they have no leader."""

@@ -11,7 +11,7 @@ from typing import Any
 
 from tests.harness.local import Cluster
 from tests.harness.nodes import Nodes
-from tests.harness.waiting import TIMEOUT_SECONDS
+from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support import calls, wire
 from tests.support.login import Login
 
@@ -65,6 +65,13 @@ class Registry:
         body = fixed(schema) if isinstance(schema, int) else {"schema": schema, "schemaType": schema_type}
         return int(self.call("POST", f"/subjects/{urllib.parse.quote(subject, safe='')}/versions", body)["id"])
 
+    def all_versions(self) -> list[Any]:
+        """The rows of all pages of /schemas."""
+        rows: list[Any] = []
+        while page := self.call("GET", f"/schemas?offset={len(rows)}"):
+            rows += page
+        return rows
+
 
 class SchemaApi(Registry):
     """The registry at one broker of a local cluster."""
@@ -97,7 +104,9 @@ def add_listeners(nodes: Nodes) -> dict[int, str]:
 
 
 def leader_of_schemas(kafka_port: int) -> int:
+    """-1 if it has none. Waits until this broker knows the topic, which another one may have just created."""
     with wire.Connection(kafka_port) as connection:
+        wait_until(lambda: calls.metadata(connection, TOPIC, create=False) == [0], f"the broker knows {TOPIC}")
         return int(calls.leaders(connection, TOPIC)[0])
 
 

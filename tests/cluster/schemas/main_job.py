@@ -67,7 +67,8 @@ def main() -> None:
         moldau("local", "kill", victim)
         orders.append({"item": "cake", f"note{victim}": "written while a broker was down"})
         ids.append(write(ALL_URLS, orders[-1]))
-        moldau("local", "start", victim)
+        moldau("local", "start", victim, "--timeout", TIMEOUT_SECONDS)
+        moldau("wait", "isr", "--timeout", TIMEOUT_SECONDS)
 
     error = refusal(FIRST_URL)
     assert error.http_status_code == 409, error

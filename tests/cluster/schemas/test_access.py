@@ -138,7 +138,7 @@ def test_the_audit_trail(secured: Cluster) -> None:
     records = recorded(secured, 4, "--resource", "subject:audited")
     assert sorted(fields(records, "principal", "outcome")) == [
         ("User:admin", "failed"), ("User:admin", "succeeded"), ("User:admin", "succeeded"), ("User:bob", "denied")]
-    assert f'"id":{schema_id}' in records[0]["details"]["result"]
+    assert sum(f'"id":{schema_id}' in record["details"].get("result", "") for record in records) == 1
     wait_until(lambda: "DELETE on subject audited" in secured.log(), "the denial is logged")
 
 

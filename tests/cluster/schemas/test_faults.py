@@ -4,7 +4,7 @@ import concurrent.futures
 import itertools
 import json
 
-from tests.cluster.schemas.test_node import TOPIC, leader_of
+from tests.cluster.schemas.test_node import TOPIC, leader_of, wait_for_new_leader
 from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
 from tests.support import calls
@@ -13,13 +13,15 @@ from tests.support.schema_registry import SchemaApi, fixed
 
 
 def sizes_by_id(api: SchemaApi) -> dict[int, int]:
-    status, rows = api("GET", "/schemas")
-    assert status == 200, rows
-    return {row["id"]: json.loads(row["schema"])["size"] for row in rows}
+    return {row["id"]: json.loads(row["schema"])["size"] for row in api.all_versions()}
 
 
-def wait_for_new_leader(cluster: Cluster, old: int, to: int) -> None:
-    wait_until(lambda: leader_of(cluster, to) not in (old, -1), "another broker leads")
+def isolate(cluster: Cluster, broker: int) -> None:
+    """`local cut` only writes a file, which the brokers notice later."""
+    for other in others(broker):
+        cluster.local("cut", broker, other)
+    notices = {node: f"simulated network partition from {2 if node == broker else 1} nodes" for node in ALL}
+    wait_until(lambda: all(text in cluster.log(node) for node, text in notices.items()), "the links are cut")
 
 
 def in_sync(cluster: Cluster, to: int) -> list[int]:
@@ -52,10 +54,9 @@ def test_a_registration_that_was_never_committed_is_never_served(three: Cluster)
     three.start()
     SchemaApi(three).register("first", 1)
     isolated = leader_of(three)
-    near, far = others(isolated)
+    near = others(isolated)[0]
     pending, reader, living = SchemaApi(three, isolated), SchemaApi(three, isolated), SchemaApi(three, near)
-    three.local("cut", isolated, near)
-    three.local("cut", isolated, far)
+    isolate(three, isolated)
     pending.send("POST", "/subjects/pending/versions", fixed(20))
     assert reader("GET", "/schemas/ids/2")[0] != 200
     assert reader("GET", "/schemas/ids/1")[0] == 200
@@ -87,7 +88,10 @@ def test_brokers_agree_after_an_unclean_election(three: Cluster) -> None:
     wait_until(lambda: leader_of(three, behind) == -1, "the topic has no leader")
     three("partition", "elect", TOPIC, "--unclean", to=behind)
     elected = SchemaApi(three, behind)
-    first, second = elected.register("after", 3), witness.register("later", 4)
+    first = elected.register("after", 3)
+    # A change that is under way while a broker reloads has an unknown outcome.
+    wait_until(lambda: witness("GET", "/subjects") == (200, ["after", "kept"]), "the witness has reloaded")
+    second = witness.register("later", 4)
     assert sizes_by_id(witness) == sizes_by_id(elected) == {1: 1, first: 3, second: 4}
 
 
@@ -136,6 +140,5 @@ def test_a_broker_stops_cleanly_with_requests_in_flight(three: Cluster) -> None:
         three.local("restart", stopped)
         for client in clients:
             client.result()
-    log = "".join(path.read_text(encoding="utf-8") for path in three.folder.glob(f"broker-{stopped}/*.log"))
-    assert " stopped\n" in log
+    assert " stopped\n" in three.log(stopped)
     assert acknowledged.items() <= sizes_by_id(SchemaApi(three, stopped)).items()

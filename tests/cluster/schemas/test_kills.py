@@ -16,7 +16,8 @@ from tests.support.schema_registry import Registry, RegistryError, add_listeners
 CLIENTS = 6
 SUBJECTS = 4
 REGISTRATIONS_PER_STEP = 30
-MAX_REGISTRATIONS_PER_CLIENT = 5000
+# A client pauses this far ahead of the last step, so that a fast machine can't reach a subject's limit of versions.
+MAX_REGISTRATIONS_AHEAD = 500
 
 
 class Registration(NamedTuple):
@@ -31,16 +32,21 @@ class Clients:
     def __init__(self, urls: dict[int, str]) -> None:
         self.urls = urls
         self.acknowledged: list[Registration] = []
+        self.progress = [0] * CLIENTS
+        self.limit = MAX_REGISTRATIONS_AHEAD
         self.is_stopping = threading.Event()
         self.threads = Threads(self.run, range(CLIENTS))
 
     def run(self, client: int) -> None:
         registries = [Registry(self.urls[(client + step) % len(ALL)]) for step in ALL]
-        for number in range(MAX_REGISTRATIONS_PER_CLIENT):
-            if self.is_stopping.is_set():
-                return
+        while not self.is_stopping.is_set():
+            number = self.progress[client]
+            if number >= self.limit:
+                self.is_stopping.wait(0.01)
+                continue
             subject, schema = f"subject-{number % SUBJECTS}", avro_record("Order", f"f{client // 2}_{number}")
             self.acknowledged.append(Registration(subject, schema, self.register(registries, subject, schema)))
+            self.progress[client] += 1
 
     @staticmethod
     def register(registries: list[Registry], subject: str, schema: str) -> int:
@@ -59,6 +65,7 @@ class Clients:
 
     def wait_for_more(self) -> None:
         wanted = len(self.acknowledged) + REGISTRATIONS_PER_STEP
+        self.limit = max(self.progress) + MAX_REGISTRATIONS_AHEAD
         wait_until(lambda: len(self.acknowledged) >= wanted or self.threads.failed, "registrations continue")
 
     def stop(self) -> None:
@@ -82,10 +89,7 @@ def kill_in_turn(nodes: Moldau, clients: Clients) -> None:
 
 
 def stored_versions(registry: Registry) -> list[tuple[int, Registration]]:
-    rows: list[tuple[int, Registration]] = []
-    while page := registry.call("GET", f"/schemas?offset={len(rows)}"):
-        rows += [(row["version"], Registration(row["subject"], row["schema"], row["id"])) for row in page]
-    return rows
+    return [(row["version"], Registration(row["subject"], row["schema"], row["id"])) for row in registry.all_versions()]
 
 
 def test_no_id_is_lost_or_given_twice(tmp_path: pathlib.Path) -> None:

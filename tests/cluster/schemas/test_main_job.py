@@ -11,22 +11,24 @@ from tests.support.registries import Skip, python_environment
 
 @pytest.fixture
 def with_confluent_kafka() -> list[Step]:
-    """A local cluster, and a python3 that has the client with its serializers."""
+    """A python3 that has the client with its serializers."""
     folder = ROOT / "build/clients/confluent_kafka"
     try:
         python_environment(folder, ROOT / "tests/clients/confluent_kafka/requirements.txt")
     except Skip as reason:
         pytest.skip(str(reason))
-    return [*cluster(), *given(f"export PATH={folder}/bin:$PATH")]
+    return given(f"export PATH={folder}/bin:$PATH")
 
 
 def test_orders_are_written_and_read_while_the_registrys_node_is_killed(
         with_confluent_kafka: list[Step], tmp_path: pathlib.Path) -> None:
-    run([*with_confluent_kafka, *given(f"python3 {pathlib.Path(__file__).with_name('main_job.py')}")], tmp_path)
+    program = pathlib.Path(__file__).with_name("main_job.py")
+    run([*cluster(), *with_confluent_kafka, *given(f"python3 {program}")], tmp_path)
 
 
 def test_the_page(with_confluent_kafka: list[Step], tmp_path: pathlib.Path) -> None:
-    run([*with_confluent_kafka, *steps_of("docs/schemas.md")], tmp_path)
+    """With one broker, as others may get a topic's new options only after the next command has run."""
+    run([*cluster("--brokers 1"), *with_confluent_kafka, *steps_of("docs/schemas.md")], tmp_path)
 
 
 def test_the_pages_commands_for_other_clusters(tmp_path: pathlib.Path) -> None:

@@ -12,11 +12,12 @@ import pytest
 from tests.cluster.grpc import test_grpc
 from tests.harness.command import ERROR
 from tests.harness.local import Cluster
+from tests.harness.ports import free_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support import calls, web
 from tests.support.batches import batch
 from tests.support.cluster_state import ALL, others
-from tests.support.schema_registry import SchemaApi, fixed
+from tests.support.schema_registry import SchemaApi, fixed, leader_of_schemas
 
 stubs, moldau_pb, connect = test_grpc.stubs, test_grpc.moldau_pb, test_grpc.connect
 TOPIC = "_schemas"
@@ -37,8 +38,11 @@ def trio(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
 
 
 def leader_of(cluster: Cluster, to: int = 0) -> int:
-    with cluster.connect(to) as connection:
-        return calls.leaders(connection, TOPIC)[0]
+    return leader_of_schemas(cluster.port + to)
+
+
+def wait_for_new_leader(cluster: Cluster, old: int, to: int) -> None:
+    wait_until(lambda: leader_of(cluster, to) not in (old, -1), "another broker leads")
 
 
 def test_a_change_is_visible_at_every_broker_at_once(trio: Cluster) -> None:
@@ -115,17 +119,19 @@ def test_the_leader_is_killed_and_then_the_majority(trio: Cluster) -> None:
     api = SchemaApi(trio, last)
     before = api.register("before", 4000)
     trio.local("kill", killed)
+    wait_for_new_leader(trio, killed, to=last)
     assert api.register("after", 4001) == before + 1
     trio.local("start", killed)
     assert SchemaApi(trio, killed)("GET", "/subjects/after/versions") == (200, [1])
 
     trio.local("kill", killed)
     trio.local("kill", second)
+    stale = web.Metrics(trio, last)(STALE)
     assert api("GET", f"/schemas/ids/{before}")[0] == 200
     requests = [("POST", "/subjects/before/versions", fixed(4000)), ("POST", "/subjects/before", fixed(4000)),
                 ("GET", "/subjects/before/versions/latest", None), ("GET", "/subjects/before/versions/2", None),
                 ("POST", "/subjects/before", fixed(4002)), ("POST", "/subjects/new/versions", fixed(4000))]
-    wait_until(lambda: api(*requests[0])[0] == 200 and web.Metrics(trio, last)(STALE) > 0, "no leader responds")
+    wait_until(lambda: api(*requests[0])[0] == 200 and web.Metrics(trio, last)(STALE) > stale, "no leader responds")
     with concurrent.futures.ThreadPoolExecutor(len(requests)) as pool:
         responses = list(pool.map(lambda request: SchemaApi(trio, last)(*request), requests))
     assert [(status, body.get("id")) for status, body in responses] == [(200, before)] * 3 + [(500, None)] * 3
@@ -151,7 +157,8 @@ def test_a_topic_of_another_registry_is_left_alone(cluster: Cluster) -> None:
 
 
 def test_it_needs_its_metadata_version_and_no_replica_of_its_topic(cluster: Cluster) -> None:
-    cluster.start()
+    cluster.port = free_port(2)  # `local add` takes the next one
+    cluster.start("--set=balancer.enable=false")
     cluster("cluster", "features", "downgrade", "-f", "metadata.version=10")
     api = SchemaApi(cluster)
     status, error = api("POST", "/subjects/a/versions", fixed(1))

@@ -183,6 +183,7 @@ def test_without_the_registry_known_ids_pass_and_others_are_retried_in_order(bro
     idempotent = [batch(value, producer=(7, 0, sequence)) for sequence, value in enumerate((unknown, known, known))]
 
     brokers.local("kill", home)
+    wait_until(lambda: leader_of_schemas(brokers.port + topic.leader) == -1, "a controller has fenced it")
     assert topic.produce(batch(known)).error == 0
     outcomes = topic.pipeline(batch(unknown), batch(known), *idempotent[:2])
     assert [outcome.error for outcome in outcomes] == [NOT_ENOUGH_REPLICAS] * 4
