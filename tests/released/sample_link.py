@@ -5,10 +5,8 @@ import pathlib
 from typing import Any
 
 from tests.harness.local import Cluster
-from tests.harness.waiting import wait_until
 from tests.support.batches import batch
-from tests.support.calls import leaders, produce
-from tests.support.link import create_link, link_status, running_moldau, wait_for_end
+from tests.support.link import append, create_link, link_status, running_moldau, wait_for_end
 
 LINK, COPY, PROMOTED = "old", "linked-copy", "linked-promoted"
 PRODUCER = 4001
@@ -19,14 +17,6 @@ POLICY_VIOLATION = 44
 
 def numbered(value: str, epoch: int, sequence: int) -> bytes:
     return bytes(batch(value.encode(), producer=(PRODUCER, epoch, sequence), timestamp=IN_2100_MS))
-
-
-def append(cluster: Cluster, topic: str, records: bytes) -> tuple[int, int]:
-    with cluster.connect() as connection:
-        leader = leaders(connection, topic)[0]
-    with cluster.connect(leader) as connection:
-        error, offset = produce(connection, topic, records)
-    return error, offset
 
 
 def states(cluster: Cluster) -> dict[str, str]:
@@ -42,11 +32,11 @@ def write(cluster: Cluster, source_folder: pathlib.Path) -> dict[str, Any]:
                 assert append(source, topic, numbered(f"copied {sequence}", 5, sequence)) == (0, sequence)
         create_link(cluster, LINK, source.address(), "linked-*")
         for topic in (COPY, PROMOTED):
-            wait_for_end(cluster, LINK, topic, 3)
+            wait_for_end(cluster, topic, 3)
         cluster("link", "failover", LINK, "--topic", PROMOTED, "--yes")
         cluster("link", "pause", LINK)
     own = numbered("own", 0, 0)
-    wait_until(lambda: append(cluster, PROMOTED, own) == (0, 3), f"{PROMOTED} is writable")
+    assert append(cluster, PROMOTED, own) == (0, 3)
     return {"states": states(cluster), "own": base64.b64encode(own).decode(),
             "records": {topic: cluster.consume(topic) for topic in (COPY, PROMOTED)}}
 

@@ -1,6 +1,7 @@
 """Sources for cluster links, and comparisons of a source with its copy."""
 
 import contextlib
+import itertools
 import pathlib
 import struct
 import subprocess
@@ -14,7 +15,7 @@ from tests.harness.command import OK, CommandResult, moldau
 from tests.harness.local import Cluster
 from tests.harness.nodes import healthy
 from tests.harness.ports import free_port
-from tests.harness.waiting import wait_until
+from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support import calls
 from tests.support.login import Login
 from tests.support.wire import Body, Connection
@@ -22,7 +23,14 @@ from tests.support.wire import Body, Connection
 KAFKA_SETTINGS = ("group.initial.rebalance.delay.ms=0\noffsets.topic.num.partitions=2\n"
                   "transaction.state.log.num.partitions=2\nlog.cleaner.backoff.ms=100\n"
                   "auto.create.topics.enable=false\n")
+# Leaders move only when a test stops a broker.
+MOLDAU_SETTINGS = ("group.initial.rebalance.delay.ms=0", "balancer.enable=false", "auto.leader.rebalance.enable=false")
+QUICK = ("--set", "sync.interval.ms=100", "--set", "sync.groups.interval.ms=100", "--set", "promote.quiet.ms=100")
+# For a transaction that must stay open until its test ends it.
+NO_TRANSACTION_TIMEOUT = {"transaction.timeout.ms": 900_000}
 BATCH_HEADER_BYTES = 61
+# NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS and the other errors of a produce that clients retry.
+RETRIABLE_ERRORS = (3, 5, 6, 7, 19, 20)
 
 
 class SourceKafka(Kafka):
@@ -37,6 +45,17 @@ class SourceKafka(Kafka):
         result = moldau(*arguments, "-b", self.addresses(), **how)
         assert result.code == code, result
         return result
+
+    def connect(self, node: int = 0) -> Connection:
+        connection = Connection(self.port(node))
+        connection.socket.settimeout(TIMEOUT_SECONDS)
+        return connection
+
+    def create_topic(self, topic: str, *arguments: object, partitions: int = 1) -> None:
+        """Returns once all nodes know the topic and its leaders serve it. Kafka responds before that."""
+        self("topic", "create", topic, "-p", partitions, *arguments)
+        for node, partition in itertools.product(self.ids, range(partitions)):
+            wait_for_end(self, topic, 0, partition, to=node)
 
 
 @contextlib.contextmanager
@@ -55,17 +74,16 @@ def running_kafka(folder: pathlib.Path, settings: str = "", ids: Sequence[int] =
 
 
 @contextlib.contextmanager
-def running_moldau(folder: pathlib.Path, *settings: str, brokers: int = 1) -> Iterator[Cluster]:
+def running_moldau(folder: pathlib.Path, *settings: str, brokers: int = 1, secure: bool = False) -> Iterator[Cluster]:
     """A running cluster."""
-    with contextlib.closing(Cluster(folder, brokers=brokers)) as cluster:
-        cluster.start("--set=group.initial.rebalance.delay.ms=0", *(f"--set={setting}" for setting in settings))
+    with contextlib.closing(Cluster(folder, brokers=brokers, secure=secure)) as cluster:
+        cluster.start(*(f"--set={setting}" for setting in (*MOLDAU_SETTINGS, *settings)))
         yield cluster
 
 
 def create_link(cluster: Cluster, link: str, source: str, topics: str, *arguments: object) -> None:
-    """A link that syncs often. It copies only the groups whose names begin like its topics."""
-    cluster("link", "create", link, "--source", source, "--topic", topics, "--group", f"{topics}*",
-            "--set", "sync.interval.ms=200", *arguments)
+    """A link that syncs often and promotes quickly. It copies only the groups whose names begin like its topics."""
+    cluster("link", "create", link, "--source", source, "--topic", topics, "--group", f"{topics}*", *QUICK, *arguments)
 
 
 def link_status(cluster: Cluster, link: str, to: int = 0) -> Any:
@@ -79,10 +97,44 @@ def partition_status(cluster: Cluster, link: str, topic: str, partition: int = 0
     return rows[0] if rows else {}
 
 
-def wait_for_end(cluster: Cluster, link: str, topic: str, end: int, partition: int = 0, to: int = 0) -> None:
-    """Waits until the copy has committed exactly the offsets below `end`."""
-    wait_until(lambda: partition_status(cluster, link, topic, partition, to).get("end_offset") == end,
-               f"{topic}-{partition} is copied up to {end}")
+def wait_for_failure(cluster: Cluster, link: str, topic: str) -> Any:
+    """Returns the status of partition 0 once it has stopped."""
+    wait_until(lambda: partition_status(cluster, link, topic).get("failure"), f"{topic}-0 fails")
+    return partition_status(cluster, link, topic)
+
+
+def leader_of(cluster: Cluster | SourceKafka, topic: str, partition: int = 0, to: int = 0) -> int:
+    """The leader that broker `to` knows, or -1. It may be outdated."""
+    with cluster.connect(to) as connection:
+        if calls.metadata(connection, topic, create=False) != [0]:
+            return -1
+        return int(calls.leaders(connection, topic).get(partition, -1))
+
+
+def wait_for_end(cluster: Cluster | SourceKafka, topic: str, end: int, partition: int = 0, to: int = 0) -> None:
+    """Waits until the partition has committed exactly the offsets below `end`. A link's status shows that later."""
+    def has_end() -> bool:
+        leader = leader_of(cluster, topic, partition, to)
+        if leader < 0:
+            return False
+        with contextlib.suppress(ConnectionRefusedError), cluster.connect(leader) as connection:
+            return bool(calls.end_offset(connection, topic, partition) == (0, end))
+        return False
+
+    wait_until(has_end, f"{topic}-{partition} ends at {end}")
+
+
+def append(cluster: Cluster, topic: str, records: bytes) -> tuple[int, int]:
+    """Sends an idempotent batch to partition 0 as a client does. Returns the final error and the offset."""
+    def final_response() -> tuple[int, int] | None:
+        leader = leader_of(cluster, topic)
+        if leader < 0:
+            return None
+        with cluster.connect(leader) as connection:
+            error, offset = calls.produce(connection, topic, records)
+        return None if error in RETRIABLE_ERRORS else (error, offset)
+
+    return wait_until(final_response, f"{topic}-0 has a leader that responds")
 
 
 def log_start(connection: Connection, topic: str, partition: int = 0) -> int:
@@ -124,6 +176,15 @@ def wait_for_note(cluster: Cluster, link: str, kind: str, text: str, to: int = 0
     wait_until(lambda: text in (sync_status(cluster, link, kind, to).get("error") or ""), f"{kind} report '{text}'")
 
 
+def wait_for_syncs(cluster: Cluster, link: str, *kinds: str) -> None:
+    """Waits until the supervisor reports that these kinds of sync have succeeded, without a remark."""
+    def succeeded() -> set[str]:
+        return {row["kind"] for row in link_status(cluster, link)["syncs"]
+                if row["age_ms"] is not None and not row["error"]}
+
+    wait_until(lambda: succeeded() >= set(kinds), f"{', '.join(kinds)} are synced")
+
+
 def commit(connection: Connection, group: str, topic: str, offset: int, epoch: int = -1, metadata: str = "") -> None:
     """Commits a position in partition 0 of a cluster with one broker, without being a member."""
     def is_committed() -> bool:
@@ -146,6 +207,17 @@ def position(connection: Connection, group: str, topic: str) -> tuple[int, int, 
     topics = response.array(lambda a: (a.string(), a.array(lambda a: (a.i32(), a.i64(), a.i32(), a.string(), a.i16()))))
     found = [(offset, epoch, text) for _, rows in topics for _, offset, epoch, text, _ in rows if offset >= 0]
     return found[0] if found else None
+
+
+def wait_for_position(cluster: Cluster, group: str, topic: str, offset: int, metadata: str = "") -> None:
+    """Waits until a link has committed this position, in a cluster with one broker."""
+    with cluster.connect() as connection:
+        wait_until(lambda: position(connection, group, topic) == (offset, -1, metadata), f"{group} is at {offset}")
+
+
+def unfinished_transactions(cluster: Cluster) -> list[str]:
+    rows = cluster("transaction", "list", "-o", "json").json
+    return [row["transactional_id"] for row in rows if row["state"].startswith(("Ongoing", "Prepare"))]
 
 
 def properties_of(cluster: Cluster, user: str, password: str, file: pathlib.Path) -> pathlib.Path:

@@ -10,7 +10,15 @@ from tests.harness.local import Cluster
 from tests.harness.nodes import ALL, healthy
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.programs import java
-from tests.support.link import SourceKafka, create_link, link_status, partition_status, running_kafka, wait_for_end
+from tests.support.link import (
+    NO_TRANSACTION_TIMEOUT,
+    SourceKafka,
+    create_link,
+    link_status,
+    partition_status,
+    running_kafka,
+    wait_for_end,
+)
 
 
 @pytest.fixture(scope="module")
@@ -33,7 +41,7 @@ def read_in_group(address: str, topic: str, count: int) -> list[tuple[int, ...]]
 
 def test_a_java_group_continues_although_the_sources_epoch_is_higher(three: SourceKafka, destination: Cluster) -> None:
     java.install()
-    three("topic", "create", "epochs", "-p", 1, "-r", 1)
+    three.create_topic("epochs", "-r", 1)
     for move in range(50):
         three("partition", "move", "epochs:0", "--to", move % 2, "--wait")
     write(three, "epochs", *range(6))
@@ -46,16 +54,18 @@ def test_a_java_group_continues_although_the_sources_epoch_is_higher(three: Sour
 
 def test_new_producers_with_the_ids_of_old_ones_after_a_failover(three: SourceKafka, destination: Cluster) -> None:
     """Both clusters count producer ids from 0, or from a multiple of 1,000."""
-    three("topic", "create", "torn", "-p", 1)
+    three.create_topic("torn")
     old = [f"old {number}" for number in range(5)]
     for value in old:
         write(three, "torn", value)
-    unfinished = Producer({"bootstrap.servers": three.addresses(), "transactional.id": "torn"})
+    unfinished = Producer({"bootstrap.servers": three.addresses(), "transactional.id": "torn",
+                           **NO_TRANSACTION_TIMEOUT})
     unfinished.init_transactions(TIMEOUT_SECONDS)
     unfinished.begin_transaction()
     unfinished.produce("torn", b"never committed")
     assert unfinished.flush(TIMEOUT_SECONDS) == 0
-    create_link(destination, "torn", three.addresses(), "torn", "--wait")
+    create_link(destination, "torn", three.addresses(), "torn")
+    wait_for_end(destination, "torn", 6)
     assert "open since offset 5" in destination("link", "failover", "torn", "--yes").err
     unfinished.abort_transaction(TIMEOUT_SECONDS)
     new = [f"new {number}" for number in range(10)]
@@ -67,15 +77,17 @@ def test_new_producers_with_the_ids_of_old_ones_after_a_failover(three: SourceKa
 def test_an_unclean_election_stops_only_the_partitions_that_diverge(three: SourceKafka, destination: Cluster) -> None:
     lossy = ("unclean", "unclean-paused")
     for topic in lossy:
-        three("topic", "create", topic, "-p", 1, "-r", 2, "-c", "unclean.leader.election.enable=true")
+        three.create_topic(topic, "-r", 2, "-c", "unclean.leader.election.enable=true")
         three("partition", "move", f"{topic}:0", "--to", "0,1", "--wait")
         write(three, topic, "shared")
-    three("topic", "create", "unclean-safe", "-p", 1, "-r", 3)
-    create_link(destination, "unclean", three.addresses(), "unclean*", "--wait")
+    three.create_topic("unclean-safe", "-r", 3)
+    create_link(destination, "unclean", three.addresses(), "unclean*")
+    for topic in lossy:
+        wait_for_end(destination, topic, 1)
     three.stop_one(1)
     for topic in lossy:
         write(three, topic, "lost at the source")
-        wait_for_end(destination, "unclean", topic, 2)
+        wait_for_end(destination, topic, 2)
     destination("link", "pause", "unclean", "--topic", "unclean-paused")
     three.kill(0)
     three.start(1)
@@ -91,4 +103,4 @@ def test_an_unclean_election_stops_only_the_partitions_that_diverge(three: Sourc
         assert (status["failure"], status["failure_offset"]) == ("diverged", 1)
         assert destination("consume", topic, "--exit").out.splitlines() == ["shared", "lost at the source"]
     write(three, "unclean-safe", "still copied")
-    wait_for_end(destination, "unclean", "unclean-safe", 1)
+    wait_for_end(destination, "unclean-safe", 1)

@@ -12,9 +12,9 @@ import pytest
 from tests.harness.command import OK, CommandResult, moldau
 from tests.harness.local import Cluster
 from tests.harness.ports import free_port
-from tests.harness.waiting import wait_until
+from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.harness.zookeeper_kafka import BROKER, ZooKeeperKafka, install_zookeeper_kafka
-from tests.support.link import KAFKA_SETTINGS, link_status, partition_status, wait_for_end
+from tests.support.link import KAFKA_SETTINGS, wait_for_end, wait_for_failure, wait_for_syncs
 
 RELEASE = os.environ.get("SOURCE_KAFKA_RELEASE", "2.1.1")
 
@@ -60,7 +60,7 @@ def committed_records(address: str, topic: str) -> list[tuple[int, int, bytes]]:
                                          "enable.auto.commit": False, "enable.partition.eof": True})
     consumer.assign([confluent_kafka.TopicPartition(topic, 0, confluent_kafka.OFFSET_BEGINNING)])
     records = []
-    while not (message := consumer.poll(120)).error():
+    while not (message := consumer.poll(TIMEOUT_SECONDS)).error():
         records.append((message.offset(), message.timestamp()[1], message.value()))
     consumer.close()
     return records
@@ -73,17 +73,17 @@ def test_records_transactions_options_and_positions_move(old: str, destination: 
     run(old, "group", "seek", "billing", "orders", "--to", 3, "--yes")
     destination("link", "create", "old", "--source", old, "--topic", "orders",
                 "--set", "promote.quiet.ms=0")
-    wait_for_end(destination, "old", "orders", 10)
+    wait_for_end(destination, "orders", 10)
 
     producer = confluent_kafka.Producer({"bootstrap.servers": old, "transactional.id": "shop"})
-    producer.init_transactions()
+    producer.init_transactions(TIMEOUT_SECONDS)
     for value, end in ((b"aborted", producer.abort_transaction), (b"committed", producer.commit_transaction)):
         producer.begin_transaction()
         producer.produce("orders", value)
         producer.flush()
         end()
-    wait_for_end(destination, "old", "orders", 14)
-    assert {sync["kind"] for sync in link_status(destination, "old")["syncs"] if sync["error"]} <= {"quotas"}
+    wait_for_end(destination, "orders", 14)
+    wait_for_syncs(destination, "old", "topics", "options", "groups", "acls")
     destination("link", "promote", "old")
 
     copied = committed_records(destination.address(0), "orders")
@@ -98,10 +98,9 @@ def test_an_old_record_format_stops_its_partition_with_the_reason(old: str, dest
     run(old, "topic", "create", "legacy", "-p", 1, "-r", 1, "-c", "message.format.version=0.10.2")
     producer = confluent_kafka.Producer({"bootstrap.servers": old})
     producer.produce("legacy", b"x")
-    assert producer.flush(120) == 0
+    assert producer.flush(TIMEOUT_SECONDS) == 0
     destination("link", "create", "legacy", "--source", old, "--topic", "legacy")
-    wait_until(lambda: partition_status(destination, "legacy", "legacy").get("state") == "failed", "legacy-0 fails")
-    assert "format" in partition_status(destination, "legacy", "legacy")["error"]
+    assert wait_for_failure(destination, "legacy", "legacy")["failure"] == "old_format"
 
 
 def test_a_truncated_source_is_detected_without_the_epoch_in_fetch(old_nodes: ZooKeeperKafka, old: str,
@@ -112,7 +111,7 @@ def test_a_truncated_source_is_detected_without_the_epoch_in_fetch(old_nodes: Zo
     kept_bytes = segment.stat().st_size
     run(old, "produce", "cut", stdin="lost\n")
     destination("link", "create", "cut", "--source", old, "--topic", "cut")
-    wait_for_end(destination, "cut", "cut", 2)
+    wait_for_end(destination, "cut", 2)
     destination("link", "pause", "cut")
 
     old_nodes.stop_one(BROKER)
@@ -124,6 +123,5 @@ def test_a_truncated_source_is_detected_without_the_epoch_in_fetch(old_nodes: Zo
         run(old, "produce", "cut", stdin=value)
     destination("link", "resume", "cut")
 
-    wait_until(lambda: partition_status(destination, "cut", "cut")["state"] == "failed", "cut-0 fails")
-    assert partition_status(destination, "cut", "cut")["failure"] == "diverged"
+    assert wait_for_failure(destination, "cut", "cut")["failure"] == "diverged"
     assert destination.consume("cut") == ["kept", "lost"]

@@ -16,10 +16,10 @@ from tests.harness.command import OK, moldau
 from tests.harness.local import Cluster
 from tests.harness.ports import controller_port, free_port
 from tests.support.issuer import encoded
-from tests.support.link import SourceKafka, link_status, running_kafka, wait_for_end
+from tests.support.link import SourceKafka, link_status, running_kafka, wait_for_end, wait_for_syncs
 
 PASSWORD = "pass-w0rd-of-the-link"
-SESSION_SECONDS = 2
+SESSION_SECONDS = 5
 MODULES = "org.apache.kafka.common.security"
 # The PLAINTEXT listener is the test's own. Kafka's default validator accepts unsigned tokens.
 SETTINGS = """
@@ -82,7 +82,7 @@ class SecuredSource:
         return ["--source", f"127.0.0.1:{self.login_port + (way == 'mutual')}", "--source-config", file]
 
     def fill(self, topic: str) -> None:
-        self.kafka("topic", "create", topic, "-p", 1)
+        self.kafka.create_topic(topic)
         self.kafka("produce", topic, stdin="a\nb\n")
 
 
@@ -119,10 +119,11 @@ def test_a_link_copies_and_promotes_and_shows_no_secret(secured: SecuredSource, 
     secured.fill(way)
     shown = repr(destination("link", "create", way, *secured.link_options(way), "--topic", way,
                              "--set", "promote.quiet.ms=0"))
-    wait_for_end(destination, way, way, 2)
-    shown += repr(destination("link", "promote", way))
-    syncs = link_status(destination, way)["syncs"]
-    assert {sync["kind"] for sync in syncs if sync["age_ms"] is not None} >= {"options", "groups", "acls", "quotas"}
+    wait_for_end(destination, way, 2)
+    wait_for_syncs(destination, way, "options", "groups", "acls", "quotas")
+    verified = destination("link", "verify", way, *secured.link_options(way)[2:])
+    assert "no differences in 2 records" in verified.out
+    shown += repr(verified) + repr(destination("link", "promote", way))
     shown += repr(destination("link", "status", way)) + str(link_status(destination, way)) + destination.log()
     assert PASSWORD not in shown
     assert "PRIVATE KEY" not in shown
@@ -138,11 +139,11 @@ def client_ports(server_port: int) -> set[str]:
 def test_sessions_are_renewed_without_reconnecting(secured: SecuredSource, destination: Cluster) -> None:
     secured.fill("renewed")
     destination("link", "create", "renewed", *secured.link_options("scram"), "--topic", "renewed")
-    wait_for_end(destination, "renewed", "renewed", 2)
+    wait_for_end(destination, "renewed", 2)
     before = client_ports(secured.login_port)
     time.sleep(SESSION_SECONDS)
     secured.kafka("produce", "renewed", stdin="c\n")
-    wait_for_end(destination, "renewed", "renewed", 3)
+    wait_for_end(destination, "renewed", 3)
     assert before
     assert before <= client_ports(secured.login_port)
 

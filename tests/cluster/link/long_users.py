@@ -30,7 +30,8 @@ def test_old_passwords_work_with_the_same_rights(tmp_path: pathlib.Path) -> None
     with (running_kafka(tmp_path / "kafka", SETTINGS) as kafka,
           contextlib.closing(Cluster(tmp_path / "moldau", secure=True)) as cluster):
         cluster.start()
-        kafka("topic", "create", "allowed", "denied", "-p", 1)
+        for topic in ("allowed", "denied"):
+            kafka.create_topic(topic)
         kafka("produce", "allowed", stdin="hello\n")
         for user in ("ann", "deleted"):
             kafka("user", "create", user, stdin="outdated\n")
@@ -50,7 +51,7 @@ def test_old_passwords_work_with_the_same_rights(tmp_path: pathlib.Path) -> None
             {"user": "ann", "mechanism": "SCRAM-SHA-256", "result": "imported"}]
 
         create_link(cluster, "old", kafka.addresses(), "*")
-        wait_for_end(cluster, "old", "allowed", 1)
+        wait_for_end(cluster, "allowed", 1)
         cluster("link", "promote", "old")
         assert cluster("quota", "list").out == kafka("quota", "list").out
         assert cluster("acl", "list", "ann").out == kafka("acl", "list", "ann").out

@@ -8,9 +8,7 @@ from tests.harness.paths import ROOT
 from tests.harness.ports import http_port
 from tests.harness.waiting import wait_until
 from tests.support.browser import Browser
-from tests.support.link import link_status
-
-QUICK = ("--set", "sync.interval.ms=50", "--set", "sync.groups.interval.ms=50", "--set", "promote.quiet.ms=50")
+from tests.support.link import QUICK, link_status, wait_for_failure, wait_for_position
 
 
 def create(destination: Cluster, source: Cluster, name: str) -> str:
@@ -21,13 +19,15 @@ def create(destination: Cluster, source: Cluster, name: str) -> str:
 
 def test_a_link_from_check_to_delete(source: Cluster, destination: Cluster) -> None:
     source("topic", "create", "shop", "-p", 2)
-    source.produce("shop", [f"order {number}" for number in range(20)])
+    for partition in range(2):
+        source.produce("shop", [f"order {number}" for number in range(10)], "-p", partition)
     source("group", "seek", "billing", "shop", "--to", "end")
     check = destination("link", "check", "--source", source.address(), "--topic", "shop*", "-o", "json").json
     assert (check["partitions"], check["records"], check["groups"], check["findings"]) == (2, 20, 1, [])
 
     assert "shop  caught up" in create(destination, source, "shop")
-    assert "caught up" in destination("link", "list").out
+    wait_until(lambda: "caught up" in destination("link", "list").out, "the list shows it")
+    wait_for_position(destination, "billing", "shop", 10)
     assert "COPIED UP TO" in destination("link", "status", "shop", "--topic", "shop").out
     assert "no differences in 20 records and the offsets of 1 group" in destination("link", "verify", "shop").out
     blocked = destination("link", "check", "--source", source.address(), "--topic", "shop", code=UNMET)
@@ -72,19 +72,22 @@ def test_mistakes_name_their_remedy(source: Cluster, destination: Cluster, tmp_p
 
 
 def test_the_console_shows_lag_and_stopped_partitions(source: Cluster, destination: Cluster) -> None:
-    source("topic", "create", "shown", "shown-gone", "-p", 1)
-    source.produce("shown-gone", ["a"])
+    source("topic", "create", "shown", "-p", 1)
+    source.produce("shown", ["a"])
     create(destination, source, "shown")
     address = f"127.0.0.1:{http_port(destination.port)}"
     with Browser() as browser:
         browser.open(f"http://{address}/console/#/links")
         browser.await_text("shown", "caught up", "Lag")
-        source("topic", "delete", "shown-gone")
-        wait_until(lambda: link_status(destination, "shown")["failed"], "the partition has stopped")
+        destination("link", "pause", "shown")
+        source.produce("shown", ["never copied"])
+        source("topic", "trim", "shown", "--to", 2, "--yes")
+        destination("link", "resume", "shown")
+        wait_for_failure(destination, "shown", "shown")
         browser.open(f"http://{address}/console/#/link/shown")
-        browser.await_text("Stopped partitions", "shown-gone-0", "topic_deleted")
+        browser.await_text("Stopped partitions", "shown-0", "records_missed")
         browser.picture(ROOT / "build/release/reports/console/light-link.png")
         browser.open(f"http://{address}/console/#/")
         assert "All is well" not in browser.await_text("The link shown has stopped copying 1 partition.")
         assert browser.complaints(address) == []
-    assert "shown-gone-0: topic_deleted" in destination("link", "status", "shown").out
+    assert "shown-0: records_missed" in destination("link", "status", "shown").out

@@ -1,22 +1,15 @@
 """The controller's part of a link: secrets, guards, and a cut-over that outlives every process."""
 
-import contextlib
 import pathlib
 import re
-from collections.abc import Iterator
+from typing import Any
 
-from tests.harness.command import OK
+from tests.harness.children import spawn
+from tests.harness.command import OK, USAGE, environment
 from tests.harness.local import Cluster
 from tests.harness.ports import free_port
-from tests.harness.waiting import wait_until
-from tests.support.link import link_status, running_moldau, wait_for_end
-
-
-@contextlib.contextmanager
-def running_secured(folder: pathlib.Path) -> Iterator[Cluster]:
-    with contextlib.closing(Cluster(folder, secure=True)) as cluster:
-        cluster.start()
-        yield cluster
+from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
+from tests.support.link import create_link, leader_of, link_status, running_moldau, wait_for_end
 
 
 def refusal(cluster: Cluster, *arguments: object) -> str:
@@ -25,8 +18,9 @@ def refusal(cluster: Cluster, *arguments: object) -> str:
     return result.err
 
 
-def test_secrets_are_never_shown_or_sent_elsewhere(tmp_path: pathlib.Path) -> None:
-    with running_secured(tmp_path / "source") as source, running_secured(tmp_path / "destination") as destination:
+def test_a_secured_source_is_checked_copied_and_verified_and_no_secret_is_shown(tmp_path: pathlib.Path) -> None:
+    with (running_moldau(tmp_path / "source", secure=True) as source,
+          running_moldau(tmp_path / "destination", secure=True) as destination):
         properties = source.folder / "client.properties"
         (password,) = set(re.findall(r'password="?([^"\s;]+)', properties.read_text(encoding="utf-8")))
         wrong = source.folder / "wrong.properties"
@@ -36,7 +30,18 @@ def test_secrets_are_never_shown_or_sent_elsewhere(tmp_path: pathlib.Path) -> No
         assert "can't use the source" in refusal(destination, *create, wrong)
         source("topic", "create", "orders", "-p", 1)
         source.produce("orders", ["a"])
-        destination(*create, properties, "--wait")
+        check = ("link", "check", "--source", source.address(), "-o", "json")
+        checked = destination(*check, "--source-config", properties)
+        assert checked.json["records"] == 1
+        assert [finding["text"] for finding in checked.json["findings"]] == [
+            "a link can't read the passwords of 1 SCRAM user"]
+        rejected = refusal(destination, *check, "--source-config", wrong)
+        assert "source" in rejected and "admin" in rejected
+        destination(*create, properties)
+        wait_for_end(destination, "orders", 1)
+        verified = destination("link", "verify", "old", "--source-config", properties)
+        assert "no differences in 1 record" in verified.out
+        assert "--source-config" in destination("link", "verify", "old", code=USAGE).err
         assert "again, or delete it" in refusal(destination, "link", "alter", "old", "--source", destination.address())
 
         def audited() -> str:
@@ -45,7 +50,8 @@ def test_secrets_are_never_shown_or_sent_elsewhere(tmp_path: pathlib.Path) -> No
         trail = wait_until(audited, "the first rejection and the creation are audited")
         assert source.address() in trail
         assert "link old created" in destination.log()
-        for text in (trail, destination.log(), destination("link", "status", "old", "-o", "json").out):
+        for text in (trail, destination.log(), destination("link", "status", "old", "-o", "json").out, repr(checked),
+                     repr(verified)):
             assert password not in text
 
 
@@ -61,13 +67,14 @@ def test_a_link_needs_another_cluster_and_known_options(source: Cluster, destina
 def test_a_copy_is_deleted_only_while_paused_and_is_then_copied_again(source: Cluster, destination: Cluster) -> None:
     source("topic", "create", "again", "-p", 1)
     source.produce("again", ["a", "b"])
-    destination("link", "create", "again", "--source", source.address(), "--topic", "again", "--wait")
+    create_link(destination, "again", source.address(), "again")
+    wait_for_end(destination, "again", 2)
     assert "read-only copy of link again" in refusal(destination, "topic", "alter", "again", "-p", 2)
     assert "moldau link pause again" in refusal(destination, "topic", "delete", "again")
     destination("link", "pause", "again")
     destination("topic", "delete", "again")
     destination("link", "resume", "again")
-    wait_for_end(destination, "again", "again", 2)
+    wait_for_end(destination, "again", 2)
     assert destination.consume("again") == ["a", "b"]
 
 
@@ -76,20 +83,32 @@ def test_a_failover_ends_after_every_process_was_killed(source: Cluster, tmp_pat
     for partition in range(3):
         source.produce("held", [f"old {partition}"], "-p", partition)
     with running_moldau(tmp_path / "cluster", brokers=3) as cluster:
-        cluster("link", "create", "held", "--source", source.address(), "--topic", "held",
-                "--set", "replication.factor=1", "--wait")
+        create_link(cluster, "held", source.address(), "held", "--set", "replication.factor=1")
+        for partition in range(3):
+            wait_for_end(cluster, "held", 1, partition)
+        leaders = [leader_of(cluster, "held", partition) for partition in range(3)]
+        assert 2 in leaders
         # Its partition has no other replica, so the topic can't leave `stopping`.
         cluster.local("kill", 2)
-        wait_until(cluster.voters, "the others have an active controller")
-        refusal(cluster, "link", "failover", "held", "--yes", "--timeout", 1)
 
-        def state() -> str:
-            return str(link_status(cluster, "held")["topics"][0]["state"])
-        assert state() == "stopping"
+        def status() -> Any:
+            return link_status(cluster, "held")["topics"][0]
+
+        def ended() -> list[bool]:
+            return [row["promoted_at"] == 1 for row in status()["partitions"]]
+
+        failover = spawn([cluster.program, "link", "failover", "held", "--yes", "-b", cluster.address(), "--timeout",
+                          TIMEOUT_SECONDS], env=environment())
+        try:
+            wait_until(lambda: ended() == [leader != 2 for leader in leaders], "the other partitions have ended")
+        finally:
+            failover.kill()
+            failover.wait()
+        assert status()["state"] == "stopping"
         for broker in (0, 1):
             cluster.local("kill", broker)
         cluster.start()
-        wait_until(lambda: state() == "writable", "the cut-over has ended")
+        wait_until(lambda: status()["state"] == "writable", "the cut-over has ended")
         for partition in range(3):
             cluster.produce("held", ["new"], "-p", partition)
             assert cluster.consume("held", "-p", partition) == [f"old {partition}", "new"]

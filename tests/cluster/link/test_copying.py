@@ -4,8 +4,8 @@ import pathlib
 import re
 import shutil
 import time
-from typing import Any
 
+from tests.harness.command import UNMET
 from tests.harness.local import Cluster
 from tests.harness.paths import ROOT
 from tests.harness.waiting import wait_until
@@ -13,12 +13,14 @@ from tests.support import calls
 from tests.support.batches import batch
 from tests.support.link import (
     create_link,
+    leader_of,
     link_status,
     log_start,
     partition_status,
     running_moldau,
     stored_batches,
     wait_for_end,
+    wait_for_failure,
 )
 from tests.support.web import Metrics
 
@@ -27,16 +29,11 @@ def numbers(first: int, end: int) -> list[str]:
     return [str(number) for number in range(first, end)]
 
 
-def wait_for_failure(cluster: Cluster, link: str, topic: str) -> Any:
-    wait_until(lambda: partition_status(cluster, link, topic).get("failure"), f"{topic}-0 fails")
-    return partition_status(cluster, link, topic)
-
-
 def test_missed_records_stop_a_partition_until_skipping_is_allowed(source: Cluster, destination: Cluster) -> None:
     source("topic", "create", "short", "-p", 1)
     source.produce("short", numbers(0, 10))
     create_link(destination, "short", source.address(), "short", "--set", "follow.log.start=false")
-    wait_for_end(destination, "short", "short", 10)
+    wait_for_end(destination, "short", 10)
     destination("link", "pause", "short")
     source.produce("short", numbers(10, 25))
     source.produce("short", numbers(25, 30))
@@ -48,7 +45,7 @@ def test_missed_records_stop_a_partition_until_skipping_is_allowed(source: Clust
 
     destination("link", "alter", "short", "--set", "skip.missed.records=true")
     destination("link", "resume", "short")
-    wait_for_end(destination, "short", "short", 30)
+    wait_for_end(destination, "short", 30)
     assert destination.consume("short") == numbers(0, 10) + numbers(25, 30)
     wait_until(lambda: Metrics(destination)("moldau_link_missed_records_total", link="short") == 15, "the metric")
     documented = set(re.findall(r"`(moldau_link_\w+)", (ROOT / "docs/metrics.md").read_text(encoding="utf-8")))
@@ -56,16 +53,27 @@ def test_missed_records_stop_a_partition_until_skipping_is_allowed(source: Clust
     wait_until(lambda: documented <= Metrics(destination).names(), "all documented metrics appear")
 
 
-def test_a_frozen_source_is_not_caught_up_with(source: Cluster, destination: Cluster) -> None:
-    source("topic", "create", "frozen", "-p", 1)
-    create_link(destination, "frozen", source.address(), "frozen", "--wait")
-    source.local("pause", 0)
-    try:
-        wait_until(lambda: link_status(destination, "frozen")["lag_ms"] > 1000, "the lag grows")
-        assert not link_status(destination, "frozen")["caught_up"]
-    finally:
-        source.local("resume", 0)
-    destination("link", "status", "frozen", "--wait")
+def test_a_deleted_or_recreated_source_topic_stops_its_copy_and_keeps_its_records(source: Cluster,
+                                                                                  destination: Cluster) -> None:
+    topics = ("gone", "gone-and-back")
+    source("topic", "create", *topics, "-p", 1)
+    create_link(destination, "gone", source.address(), "gone*")
+    for topic in topics:
+        source.produce(topic, ["old"])
+        wait_for_end(destination, topic, 1)
+    source("topic", "delete", *topics)
+    source("topic", "create", "gone-and-back", "-p", 1)
+    source.produce("gone-and-back", ["new", "newer"])
+    for topic in topics:
+        assert wait_for_failure(destination, "gone", topic)["failure"] == "topic_deleted"
+        assert destination.consume(topic) == ["old"]
+    assert "gone-0 has failed" in destination("link", "promote", "gone", code=UNMET).err
+
+    destination("link", "failover", "gone", "--topic", "gone", "--yes")
+    destination.produce("gone", ["kept"])
+    destination("topic", "delete", "gone-and-back")
+    wait_for_end(destination, "gone-and-back", 2)
+    assert [destination.consume(topic) for topic in topics] == [["old", "kept"], ["new", "newer"]]
 
 
 def test_a_copy_starts_at_a_time(source: Cluster, destination: Cluster) -> None:
@@ -75,8 +83,8 @@ def test_a_copy_starts_at_a_time(source: Cluster, destination: Cluster) -> None:
         for partition, age in ((0, 9000), (0, 3000), (1, 9000)):
             assert calls.produce(connection, "timed", batch(b"a", b"b", timestamp=now - age), partition)[0] == 0
     create_link(destination, "timed", source.address(), "timed", "--from", f"@{now - 5000}")
-    wait_for_end(destination, "timed", "timed", 4)
-    wait_for_end(destination, "timed", "timed", 2, partition=1)
+    wait_for_end(destination, "timed", 4)
+    wait_for_end(destination, "timed", 2, partition=1)
     with destination.connect() as connection:
         wait_until(lambda: [log_start(connection, "timed", p) for p in (0, 1)] == [2, 2], "both start at that time")
 
@@ -87,11 +95,12 @@ def test_the_rate_limit_holds_back_a_copy_until_it_is_removed(source: Cluster, d
         for _ in range(5):
             assert calls.produce(connection, "slow", batch(b"x" * 10_000))[0] == 0
     create_link(destination, "slow", source.address(), "slow", "--set", "max.bytes.per.second=1")
-    wait_for_end(destination, "slow", "slow", 1)  # a batch is never split
+    wait_for_end(destination, "slow", 1)  # a batch is never split
     wait_until(lambda: Metrics(destination)("moldau_link_lag_records", link="slow") == 4, "the metric")
-    assert partition_status(destination, "slow", "slow")["lag_ms"] > 0
+    wait_until(lambda: partition_status(destination, "slow", "slow")["lag_records"] == 4, "the status")
+    wait_until(lambda: partition_status(destination, "slow", "slow")["lag_ms"], "the status shows a lag in time")
     destination("link", "alter", "slow", "--delete", "max.bytes.per.second")
-    wait_for_end(destination, "slow", "slow", 5)
+    wait_for_end(destination, "slow", 5)
 
 
 def test_a_source_that_lost_records_or_is_another_cluster_is_not_copied(destination: Cluster,
@@ -105,7 +114,7 @@ def test_a_source_that_lost_records_or_is_another_cluster_is_not_copied(destinat
         source.start()
         source.produce("lossy", numbers(5, 10))
         create_link(destination, "lossy", source.address(), "lossy*")
-        wait_for_end(destination, "lossy", "lossy", 10)
+        wait_for_end(destination, "lossy", 10)
         source.local("stop")
 
         shutil.rmtree(folder)
@@ -125,21 +134,37 @@ def test_a_source_that_lost_records_or_is_another_cluster_is_not_copied(destinat
         source.produce("lossy-not", numbers(0, 3))
         destination("link", "resume", "lossy")
         assert wait_for_failure(destination, "lossy", "lossy")["failure"] == "diverged"
-        wait_for_end(destination, "lossy", "lossy-not", 3)
+        wait_for_end(destination, "lossy-not", 3)
         assert destination.consume("lossy") == numbers(0, 10)
 
 
 def test_a_new_leader_continues_the_copy(source: Cluster, tmp_path: pathlib.Path) -> None:
     source("topic", "create", "moving", "-p", 3)
     with running_moldau(tmp_path / "three", brokers=3) as three, source.connect() as connection:
-        create_link(three, "moving", source.address(), "moving", "--wait")
+        create_link(three, "moving", source.address(), "moving")
+        for partition in range(3):
+            wait_for_end(three, "moving", 0, partition)
+        assert 2 in [leader_of(three, "moving", partition) for partition in range(3)]
         for number in range(200):
             if number == 100:
                 three.local("kill", 2)
             for partition in range(3):
                 assert calls.produce(connection, "moving", batch(b"%d" % number), partition)[0] == 0
         for partition in range(3):
-            wait_for_end(three, "moving", "moving", 200, partition)
-            leader = partition_status(three, "moving", "moving", partition)["leader"]
+            wait_for_end(three, "moving", 200, partition)
+            leader = leader_of(three, "moving", partition)
             assert stored_batches(three.port + leader, "moving", partition) == stored_batches(
                 source.port, "moving", partition)
+
+
+def test_a_frozen_source_is_not_caught_up_with(source: Cluster, destination: Cluster) -> None:
+    """The last test of this file, as the source may fence itself when it wakes up."""
+    source("topic", "create", "frozen", "-p", 1)
+    create_link(destination, "frozen", source.address(), "frozen", "--wait")
+    source.local("pause", 0)
+    try:
+        wait_until(lambda: (link_status(destination, "frozen")["lag_ms"] or 0) > 1000, "the lag grows")
+        assert not link_status(destination, "frozen")["caught_up"]
+    finally:
+        source.local("resume", 0)
+    destination("link", "status", "frozen", "--wait")

@@ -10,9 +10,15 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 from tests.harness.command import UNMET
 from tests.harness.local import Cluster
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support import calls
-from tests.support.link import SourceKafka, create_link, log_start, stored_batches, wait_for_end
-from tests.support.wire import Connection
+from tests.support.link import (
+    NO_TRANSACTION_TIMEOUT,
+    SourceKafka,
+    create_link,
+    log_start,
+    stored_batches,
+    wait_for_end,
+    wait_for_note,
+)
 
 Record = tuple[int, int, bytes]  # partition, offset, value
 PARTITIONS = 3
@@ -70,30 +76,32 @@ def read_all(address: str, topic: str, isolation: str) -> list[tuple[int, bytes 
     return records
 
 
-def end_offset(port: int, topic: str) -> int:
-    with Connection(port) as connection:
-        error, offset = calls.end_offset(connection, topic)
-    assert error == 0
-    return int(offset)
+def wait_for_start(cluster: Cluster, topic: str, start: int) -> None:
+    with cluster.connect() as connection:
+        wait_until(lambda: log_start(connection, topic) == start, f"{topic}-0 starts at {start}")
 
 
 def test_the_same_programs_continue_after_a_promotion(kafka: SourceKafka, destination: Cluster) -> None:
-    kafka("topic", "create", "orders", "-p", PARTITIONS)
+    kafka.create_topic("orders", partitions=PARTITIONS)
     written: list[Record] = []
     stop = threading.Event()
     with concurrent.futures.ThreadPoolExecutor() as pool:
         producing = pool.submit(produce_until, stop, kafka.addresses(), "orders", written)
         try:
             read = consume(kafka.addresses(), "orders", 50)
-            create_link(destination, "old", kafka.addresses(), "orders", "--wait", "--set", "promote.quiet.ms=500")
+            # No stall of the producer is long enough to pass for its end.
+            create_link(destination, "old", kafka.addresses(), "orders", "--wait", "--set", "promote.quiet.ms=600000")
+            promoting = pool.submit(destination, "link", "promote", "old", "--timeout", TIMEOUT_SECONDS, code=UNMET)
             read += consume(kafka.addresses(), "orders", 50)
-            refused = destination("link", "promote", "old", "--timeout", 1, code=UNMET)
-            assert "orders-" in refused.err
+            wait_for_note(destination, "old", "promotion", "still written at the source: orders-")
+            destination("link", "resume", "old")
+            assert "Copying continues" in promoting.result().err
         finally:
             stop.set()
         producing.result()
     assert "moldau link" in destination("produce", "orders", stdin="early\n", code=1).err
 
+    destination("link", "alter", "old", "--set", "promote.quiet.ms=100")
     destination("link", "promote", "old")
     # The new producer has the id of the old one, as both clusters count from 0.
     produce_until(stop, destination.address(), "orders", written)
@@ -102,7 +110,7 @@ def test_the_same_programs_continue_after_a_promotion(kafka: SourceKafka, destin
 
 
 def test_batches_are_copied_unchanged(kafka: SourceKafka, destination: Cluster) -> None:
-    kafka("topic", "create", "mixed", "-p", 1, "-c", "message.timestamp.type=LogAppendTime")
+    kafka.create_topic("mixed", "-c", "message.timestamp.type=LogAppendTime")
     for codec in ("none", "gzip", "snappy", "lz4", "zstd"):
         producer = Producer({"bootstrap.servers": kafka.addresses(), "compression.type": codec})
         for number in range(20):
@@ -110,7 +118,7 @@ def test_batches_are_copied_unchanged(kafka: SourceKafka, destination: Cluster) 
         assert producer.flush(TIMEOUT_SECONDS) == 0
     kafka("topic", "trim", "mixed", "--to", 7, "--yes")  # inside a batch
     create_link(destination, "mixed", kafka.addresses(), "mixed")
-    producer = Producer({"bootstrap.servers": kafka.addresses(), "transactional.id": "mixed"})
+    producer = Producer({"bootstrap.servers": kafka.addresses(), "transactional.id": "mixed", **NO_TRANSACTION_TIMEOUT})
     producer.init_transactions(TIMEOUT_SECONDS)
     for value, finish in (("committed", producer.commit_transaction), ("aborted", producer.abort_transaction),
                           ("open", producer.flush)):
@@ -119,19 +127,19 @@ def test_batches_are_copied_unchanged(kafka: SourceKafka, destination: Cluster) 
         assert producer.flush(TIMEOUT_SECONDS) == 0
         finish(TIMEOUT_SECONDS)
 
-    wait_for_end(destination, "mixed", "mixed", 105)
+    wait_for_end(destination, "mixed", 105)
+    wait_for_start(destination, "mixed", 7)
     assert stored_batches(destination.port, "mixed") == stored_batches(kafka.port(0), "mixed")
     for isolation, count in (("read_uncommitted", 96), ("read_committed", 94)):
         records = read_all(destination.address(), "mixed", isolation)
         assert len(records) == count and records == read_all(kafka.addresses(), "mixed", isolation)
     kafka("topic", "trim", "mixed", "--to", 55, "--yes")
-    with Connection(destination.port) as connection:
-        wait_until(lambda: log_start(connection, "mixed") == 55, "the idle copy follows the start")
+    wait_for_start(destination, "mixed", 55)  # although no record arrives
 
 
 def test_a_compacted_log_keeps_its_gaps(kafka: SourceKafka, destination: Cluster) -> None:
-    kafka("topic", "create", "keys", "-p", 1, "-c", "cleanup.policy=compact", "-c", "segment.ms=1",
-          "-c", "min.cleanable.dirty.ratio=0")
+    kafka.create_topic("keys", "-c", "cleanup.policy=compact", "-c", "segment.ms=1",
+                       "-c", "min.cleanable.dirty.ratio=0")
     producer = Producer({"bootstrap.servers": kafka.addresses()})
     for number, keys in enumerate(("ab", "a", "cde", "b", "d", "a", "z")):
         for key in keys:
@@ -141,9 +149,10 @@ def test_a_compacted_log_keeps_its_gaps(kafka: SourceKafka, destination: Cluster
     wait_until(lambda: read_all(kafka.addresses(), "keys", "read_committed") == compacted, "Kafka compacts the log")
 
     create_link(destination, "keys", kafka.addresses(), "keys")
-    wait_for_end(destination, "keys", "keys", end_offset(kafka.port(0), "keys"))
+    wait_for_end(destination, "keys", 10)
     destination.local("restart", 0)
+    wait_for_end(destination, "keys", 10)
     assert read_all(destination.address(), "keys", "read_committed") == compacted
     producer.produce("keys", "later", key="y")
     assert producer.flush(TIMEOUT_SECONDS) == 0
-    wait_for_end(destination, "keys", "keys", 11)
+    wait_for_end(destination, "keys", 11)

@@ -2,7 +2,6 @@
 
 import base64
 import concurrent.futures
-import contextlib
 import hashlib
 import hmac
 import json
@@ -11,23 +10,33 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.harness.command import OK, UNMET, USAGE, moldau
+from tests.harness.command import UNMET, USAGE
 from tests.harness.local import Cluster
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support.link import commit, create_link, position, properties_of, sync_status, wait_for_end, wait_for_note
+from tests.support.link import (
+    commit,
+    create_link,
+    position,
+    properties_of,
+    running_moldau,
+    sync_status,
+    wait_for_end,
+    wait_for_note,
+)
+from tests.support.login import Login, RefusedError
+from tests.support.wire import Connection
 
 
 @pytest.fixture(scope="module")
 def secured_source(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    with contextlib.closing(Cluster(tmp_path_factory.mktemp("source") / "cluster", secure=True)) as cluster:
-        cluster.start()
+    with running_moldau(tmp_path_factory.mktemp("source") / "cluster", secure=True) as cluster:
         yield cluster
 
 
 @pytest.fixture(scope="module")
 def secured_three(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    with contextlib.closing(Cluster(tmp_path_factory.mktemp("three") / "cluster", brokers=3, secure=True)) as cluster:
-        cluster.start("--set=offsets.topic.num.partitions=3")
+    with running_moldau(tmp_path_factory.mktemp("three") / "cluster", "offsets.topic.num.partitions=3", brokers=3,
+                        secure=True) as cluster:
         yield cluster
 
 
@@ -44,8 +53,13 @@ def dumped_user(user: str, password: str) -> str:
 
 def test_imported_users_keep_their_passwords_and_replace_none(secured_three: Cluster, tmp_path: pathlib.Path) -> None:
     def logs_in(password: str) -> bool:
-        file = properties_of(secured_three, "ida", password, tmp_path / "ida.properties")
-        return moldau("topic", "list", "-b", secured_three.address(), "--command-config", file).code == OK
+        """At the broker that has made the change."""
+        login = Login(properties_of(secured_three, "ida", password, tmp_path / "ida.properties"))
+        try:
+            with Connection(secured_three.port, login=login):
+                return True
+        except RefusedError:
+            return False
 
     def results(password: str, *arguments: str) -> list[str]:
         rows = secured_three("user", "import", "-", "-o", "json", *arguments, stdin=dumped_user("ida", password)).json
@@ -55,7 +69,7 @@ def test_imported_users_keep_their_passwords_and_replace_none(secured_three: Clu
     assert "ida" not in secured_three("user", "list").out
     assert results("first") == ["imported"] and logs_in("first")
     assert results("second") == ["skipped"] and logs_in("first")
-    assert results("second", "--overwrite") == ["replaced"] and logs_in("second")
+    assert results("second", "--overwrite") == ["replaced"] and logs_in("second") and not logs_in("first")
     assert "kafka-dump-log.sh" in secured_three("user", "import", "-", stdin="hello\n", code=USAGE).err
 
 
@@ -89,39 +103,46 @@ def test_missing_rights_at_the_source_are_named(secured_source: Cluster, secured
     source("topic", "create", "m", "-p", 1)
     source("user", "create", "reader", stdin="secret\n")
     source("acl", "allow", "reader", "--operation", "read", "--topic", "m")
-    create_link(destination, "missing", source.address(), "m", "--set", "promote.quiet.ms=0",
+    create_link(destination, "missing", source.address(), "m",
                 "--source-config", properties_of(source, "reader", "secret", tmp_path / "reader.properties"))
     wait_for_note(destination, "missing", "options", "DescribeConfigs")
     assert "m" not in destination("topic", "list").out.split(), "our default retention could delete its records"
     source("acl", "allow", "reader", "--operation", "describe_configs", "--topic", "m")
-    wait_for_end(destination, "missing", "m", 0)
+    wait_for_end(destination, "m", 0)
     wait_for_note(destination, "missing", "acls", "sync.acls=false")
     assert "sync.acls=false" in destination("link", "promote", "missing", "--timeout", 1, code=UNMET).err
     destination("link", "alter", "missing", "--set", "sync.acls=false", "--set", "sync.quotas=false")
     destination("link", "promote", "missing")
 
 
+def supervisor_of(cluster: Cluster, link: str) -> int:
+    """The broker that has last logged that it syncs the link. Log lines begin with their time."""
+    return max((line, broker) for broker in range(cluster.brokers) for line in cluster.log(broker).splitlines()
+               if f"[link {link}] this broker" in line)[1]
+
+
 def test_another_broker_finishes_a_promotion(secured_source: Cluster, secured_three: Cluster) -> None:
     source, destination = secured_source, secured_three
     groups = [f"k-{number}" for number in range(6)]  # with coordinators on all brokers
-    source("topic", "create", "k", "-p", 1)
+    source("topic", "create", "k", "k-taken", "-p", 1)
+    destination("topic", "create", "k-taken", "-p", 1)  # holds up the promotion until the source deletes it
     source.produce("k", ["a", "b", "c"])
-    create_link(destination, "killed", source.address(), "k", "--set", "promote.quiet.ms=2000",
-                "--set", "replication.factor=3", "--source-config", source.folder / "client.properties")
+    create_link(destination, "killed", source.address(), "k*", "--set", "replication.factor=3",
+                "--source-config", source.folder / "client.properties")
     with source.connect() as connection:
         for group in groups:
             commit(connection, group, "k", 1)
         wait_until(lambda: sync_status(destination, "killed", "groups").get("count") == len(groups), "all are synced")
-        supervisor, = {broker for broker in range(3) for log in destination.folder.glob(f"broker-{broker}/*.log")
-                       if "[link killed] this broker" in log.read_text()}
+        supervisor = supervisor_of(destination, "killed")
         survivors = [broker for broker in range(3) if broker != supervisor]
         with concurrent.futures.ThreadPoolExecutor() as pool:
             promoting = pool.submit(destination, "link", "promote", "killed", "--timeout", TIMEOUT_SECONDS,
                                     to=survivors[0])
-            wait_until(lambda: sync_status(destination, "killed", "promotion"), "the promotion has begun")
+            wait_for_note(destination, "killed", "promotion", "k-taken")
+            destination.local("kill", supervisor)
             for group in groups:
                 commit(connection, group, "k", 2)
-            destination.local("kill", supervisor)
+            source("topic", "delete", "k-taken")
             promoting.result()
     with destination.connect(survivors[0]) as one, destination.connect(survivors[1]) as other:
         for group in groups:

@@ -9,10 +9,20 @@ from confluent_kafka import Consumer, Producer
 from tests.harness.command import UNMET
 from tests.harness.local import Cluster
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support.link import commit, create_link, link_status, position, sync_status, wait_for_end, wait_for_note
+from tests.support.link import (
+    NO_TRANSACTION_TIMEOUT,
+    commit,
+    create_link,
+    link_status,
+    position,
+    sync_status,
+    wait_for_end,
+    wait_for_note,
+    wait_for_position,
+)
 from tests.support.schema_registry import fixed, registry_of
 
-QUICK = ("--set", "sync.groups.interval.ms=50", "--set", "promote.quiet.ms=200", "--set", "schemas.topic=")
+NO_SCHEMAS = ("--set", "schemas.topic=")
 
 
 def described(cluster: Cluster, topic: str) -> Any:
@@ -28,14 +38,9 @@ def states(cluster: Cluster, link: str) -> dict[str, str]:
     return {topic["name"]: topic["state"] for topic in link_status(cluster, link)["topics"]}
 
 
-def wait_for_position(cluster: Cluster, group: str, topic: str, offset: int, metadata: str = "") -> None:
-    with cluster.connect() as connection:
-        wait_until(lambda: position(connection, group, topic) == (offset, -1, metadata), f"{group} is at {offset}")
-
-
 def test_topics_partitions_and_options_follow(source: Cluster, destination: Cluster) -> None:
     source("topic", "create", "t-first", "-p", 2, "-c", "segment.ms=5000000", "-c", "min.insync.replicas=1")
-    create_link(destination, "topics", source.address(), "t-*", "--exclude-topic", "t-tmp", *QUICK)
+    create_link(destination, "topics", source.address(), "t-*", "--exclude-topic", "t-tmp", *NO_SCHEMAS)
     wait_until(lambda: described(destination, "t-first"), "the copy exists")
     configs = own_configs(destination, "t-first")
     assert (configs["segment.ms"], configs["retention.ms"]) == ("5000000", "604800000")
@@ -47,7 +52,7 @@ def test_topics_partitions_and_options_follow(source: Cluster, destination: Clus
     wait_until(lambda: "segment.ms" not in own_configs(destination, "t-first"), "the option is removed")
     wait_until(lambda: len(described(destination, "t-first")["partitions"]) == 3, "the copy has grown")
     assert own_configs(destination, "t-first")["retention.ms"] == "-1"
-    wait_until(lambda: sync_status(destination, "topics", "topics")["count"] == 2, "two topics are synced")
+    wait_until(lambda: sync_status(destination, "topics", "topics").get("count") == 2, "two topics are synced")
     assert list(states(destination, "topics")) == ["t-first", "t-second"]
 
 
@@ -55,7 +60,7 @@ def test_a_topic_that_exists_here_is_kept_and_holds_up_only_the_whole_link(sourc
                                                                            destination: Cluster) -> None:
     source("topic", "create", "c-taken", "c-free", "-p", 2)
     destination("topic", "create", "c-taken", "-p", 1)
-    create_link(destination, "clash", source.address(), "c-*", *QUICK)
+    create_link(destination, "clash", source.address(), "c-*", *NO_SCHEMAS)
     wait_for_note(destination, "clash", "topics", "c-taken")
     assert "exists here" in destination("link", "promote", "clash", "--timeout", 1, code=UNMET).err
     assert states(destination, "clash") == {"c-free": "copying"}
@@ -75,7 +80,7 @@ def test_positions_follow_within_the_copy_and_without_their_epoch(source: Cluste
         commit(connection, "p-zero", "p", 0, epoch=50, metadata="mine")
         commit(connection, "p-ahead", "p", 5)
         commit(connection, "excluded", "p", 1)
-        create_link(destination, "positions", source.address(), "p", *QUICK)
+        create_link(destination, "positions", source.address(), "p", *NO_SCHEMAS)
         wait_for_position(destination, "p-zero", "p", 0, "mine")
         wait_for_position(destination, "p-ahead", "p", 3)
         source.produce("p", ["d", "e", "f"])
@@ -91,7 +96,7 @@ def test_a_group_that_moves_before_the_promotion_keeps_its_place(source: Cluster
     source.produce("early", ["a", "b", "c"])
     with source.connect() as connection:
         commit(connection, "early-readers", "early", 1)
-    create_link(destination, "early", source.address(), "early", *QUICK)
+    create_link(destination, "early", source.address(), "early", *NO_SCHEMAS)
     wait_for_position(destination, "early-readers", "early", 1)
     consumer = Consumer({"bootstrap.servers": destination.address(), "group.id": "early-readers"})
     consumer.subscribe(["early"])
@@ -106,13 +111,14 @@ def test_a_group_that_moves_before_the_promotion_keeps_its_place(source: Cluster
 
 def test_a_promotion_waits_for_transactions_and_groups_at_the_source(source: Cluster, destination: Cluster) -> None:
     source("topic", "create", "w-open", "w-idle", "-p", 1)
-    producer = Producer({"bootstrap.servers": source.address(), "transactional.id": "w"})
+    producer = Producer({"bootstrap.servers": source.address(), "transactional.id": "w", **NO_TRANSACTION_TIMEOUT})
     producer.init_transactions(TIMEOUT_SECONDS)
     producer.begin_transaction()
     producer.produce("w-open", b"undecided")
     assert producer.flush(TIMEOUT_SECONDS) == 0
-    create_link(destination, "waits", source.address(), "w-*", *QUICK, "--set", "sync.groups.interval.ms=600000")
-    wait_for_end(destination, "waits", "w-open", 1)
+    create_link(destination, "waits", source.address(), "w-*", *NO_SCHEMAS,
+                "--set", "sync.groups.interval.ms=600000", "--set", "promote.quiet.ms=500")
+    wait_for_end(destination, "w-open", 1)
     with concurrent.futures.ThreadPoolExecutor() as pool, source.connect() as connection:
         promoting = pool.submit(destination, "link", "promote", "waits", "--timeout", TIMEOUT_SECONDS)
         wait_for_note(destination, "waits", "promotion", "a transaction is open at the source: w-open-0")
@@ -140,7 +146,7 @@ def test_schemas_keep_their_ids_and_are_read_only_until_the_promotion(source: Cl
     there.call("DELETE", "/subjects/dropped")
     there.call("DELETE", "/subjects/dropped?permanent=true")
     first = there.register("s-value", 2)
-    create_link(destination, "schemas", source.address(), "s", "--from", "latest", "--set", "promote.quiet.ms=200")
+    create_link(destination, "schemas", source.address(), "s", "--from", "latest")
     wait_until(lambda: here("GET", f"/schemas/ids/{first}")[0] == 200, "the schema is copied")
     assert here.register("s-value", 2) == first
     status, body = here("POST", "/subjects/other/versions", fixed(3))
