@@ -21,6 +21,17 @@ std::string source_error_text(kafka::ErrorCode error) {
     return "the source responded with " + std::string(kafka::name(error));
 }
 
+/// The first offset from `from` on whose record compaction has removed, within the batches.
+std::optional<base::Offset> first_compacted(base::View batches, base::Offset from) {
+    while (const auto batch = kafka::take_batch(batches)) {
+        if (batch->next_offset() <= from) continue;
+        if (batch->base_offset() > from || batch->count() <= batch->last_offset_delta())
+            return from;
+        from = batch->next_offset();
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 void PartitionCopy::restart() {
@@ -123,7 +134,12 @@ uint64_t PartitionCopy::on_fetched(const Fetched& fetched, CopyLog& log, base::I
         needs_offsets_ = true;
         return 0;
     }
+    count_empty_response(fetched, log, now);
+    if (log.end() == log.start()) complete_at_ = wall;
+    failure_ = missed_deletion(fetched, log, now, wall);
+    if (failure_) return 0;
     const auto result = store(fetched, log, now);
+    if (log.end() >= fetched.high_watermark) complete_at_ = wall;
     newer_bytes_ += result.bytes;
     // Kafka may return records past the high watermark in the same response.
     lag_.observe(std::max(fetched.high_watermark, log.end()), now);
@@ -142,23 +158,53 @@ void PartitionCopy::on_fetch_error(kafka::ErrorCode error, base::InstantMs now) 
     needs_offsets_ = true;
 }
 
-storage::CopyResult PartitionCopy::store(const Fetched& fetched, CopyLog& log,
+void PartitionCopy::count_empty_response(const Fetched& fetched, const CopyLog& log,
                                          base::InstantMs now) {
-    const base::Offset end = log.end();
-    const base::Offset from = std::max(end, fetch_from(log).offset);
-    const base::Offset skipped = from - std::max(end, first_offset_.value_or(0));
-    const auto missed = skipped > 0 ? storage::Missed::yes : storage::Missed::no;
-    const bool withheld = fetched.records.empty() && from < fetched.high_watermark;
+    const bool withheld = fetched.records.empty() && next_offset(log) < fetched.high_watermark;
     if (!withheld || fetched.high_watermark != lag_.source_end()) empty_responses_ = 0;
     if (withheld && empty_responses_ == 0) empty_since_ = now;
     if (withheld) empty_responses_ = std::min(empty_responses_ + 1, max_empty_responses);
+}
 
+storage::CopyResult PartitionCopy::store(const Fetched& fetched, CopyLog& log,
+                                         base::InstantMs now) {
+    const base::Offset end = log.end();
+    const base::Offset skipped = next_offset(log) - std::max(end, first_offset_.value_or(0));
+    const auto missed = skipped > 0 ? storage::Missed::yes : storage::Missed::no;
+    const bool withheld = empty_responses_ > 0;
     storage::CopyResult result;
     if (!fetched.records.empty()) result = log.append(fetched.records, missed);
     else if (fetched.high_watermark > end && (!withheld || is_tail_compacted(fetched, now)))
         result = log.extend(fetched.high_watermark, missed);
     if (skipped > 0) missed_records_ += std::min(skipped, log.end() - end);
     return result;
+}
+
+/// A removed record may have been the tombstone of a key that is here, or the marker that aborts a
+/// transaction. The source keeps those for delete.retention.ms after it has compacted away what
+/// they refer to, which was after that was copied.
+std::optional<CopyFailed> PartitionCopy::missed_deletion(const Fetched& fetched, const CopyLog& log,
+                                                         base::InstantMs now,
+                                                         base::TimestampMs wall) const {
+    if (!rules_.delete_retention_ms) return std::nullopt;
+    const base::TimestampMs safe_from =
+        wall - std::max(*rules_.delete_retention_ms, catching_up_after_ms);
+    if (std::max(complete_at_, rules_.created_ms) >= safe_from) return std::nullopt;
+    const base::Offset from = next_offset(log);
+    auto removed = first_compacted(fetched.records, from);
+    if (is_tail_compacted(fetched, now)) removed = from;
+    if (!removed) return std::nullopt;
+    // It was written after the records that are here.
+    if (const auto newest = log.max_timestamp(); newest >= safe_from && newest <= wall)
+        return std::nullopt;
+    return CopyFailed{
+        base::CopyFailure::records_missed, *removed,
+        absl::StrCat("the copy was behind for longer than delete.retention.ms, and the source has "
+                     "compacted the log from offset ",
+                     *removed,
+                     ", so deleted keys or aborted records could stay here. Raise that option at "
+                     "the source, and delete the topic here to copy it again; or set "
+                     "skip.missed.records=true and resume the link")};
 }
 
 /// Kafka's cleaner may have removed every batch up to the log end. But tiered storage also

@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -24,6 +25,8 @@ class CopyLog {
     virtual base::Offset start() const = 0;
     virtual base::Offset end() const = 0;
     virtual base::Offset high_watermark() const = 0;
+    /// -1 if it is unknown. It may read from the disk.
+    virtual base::TimestampMs max_timestamp() const = 0;
     virtual storage::CopyPosition position() const = 0;
     virtual void recheck() = 0;
     /// The batches are part of a response, and are modified in place.
@@ -39,6 +42,10 @@ struct CopyRules {
     bool follow_start = true;
     bool skip_missed = false;
     bool compacted = false;
+    /// Compaction at the source may remove a tombstone or a transaction marker of this age before
+    /// it is copied. Nothing if that can't happen, or is accepted.
+    std::optional<int64_t> delete_retention_ms = {};
+    base::TimestampMs created_ms = 0;  // no record was copied before
 };
 
 /// A partition in the source's metadata.
@@ -110,8 +117,14 @@ class PartitionCopy {
 
     /// Whether the first offset is settled, so that a later start of the source means a loss.
     bool has_begun(const CopyLog& log) const { return fetched_once_ || log.end() > 0; }
+    base::Offset next_offset(const CopyLog& log) const {
+        return std::max(log.end(), fetch_from(log).offset);
+    }
+    void count_empty_response(const Fetched&, const CopyLog&, base::InstantMs now);
     void on_fetch_error(kafka::ErrorCode, base::InstantMs now);
     storage::CopyResult store(const Fetched&, CopyLog&, base::InstantMs now);
+    std::optional<CopyFailed> missed_deletion(const Fetched&, const CopyLog&, base::InstantMs now,
+                                              base::TimestampMs wall) const;
     bool is_tail_compacted(const Fetched&, base::InstantMs now) const;
     void on_log_error(const storage::CopyError&, base::InstantMs now);
     void on_success(const Fetched&, CopyLog&, base::InstantMs now);
@@ -138,6 +151,7 @@ class PartitionCopy {
     base::InstantMs empty_since_ = 0;
 
     Lag lag_;
+    base::TimestampMs complete_at_ = 0;  // when the log was last empty, or at the source's end
     bool catching_up_ = false;
     base::Offset source_start_ = -1;
     int64_t missed_records_ = 0;

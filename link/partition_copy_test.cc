@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
+
+#include "kafka/records/builder.h"
 
 namespace links {
 namespace {
@@ -17,6 +20,7 @@ struct FakeCopyLog final : CopyLog {
     base::Offset start() const override { return start_offset; }
     base::Offset end() const override { return end_offset; }
     base::Offset high_watermark() const override { return std::min(end_offset, max_committed); }
+    base::TimestampMs max_timestamp() const override { return newest; }
     storage::CopyPosition position() const override {
         if (checked) return {end_offset, 4};
         return {std::max(end_offset - 1, start_offset)};
@@ -39,6 +43,7 @@ struct FakeCopyLog final : CopyLog {
     base::Offset end_offset = 0;
     base::Offset next_end = 0;
     base::Offset max_committed = 1 << 30;
+    base::TimestampMs newest = -1;
     bool checked = false;
     storage::Missed last_missed = storage::Missed::no;
     std::optional<storage::CopyError> error;
@@ -263,6 +268,78 @@ TEST_F(LinkPartitionCopy, CountsUncommittedBytes) {
     EXPECT_EQ(copy_.uncommitted_bytes(log_), 10U);
     log_.max_committed = 20;
     EXPECT_EQ(copy_.uncommitted_bytes(log_), 0U);
+}
+
+/// A compacted topic whose copy is complete up to offset 10.
+class LinkCompactedCopy : public LinkPartitionCopy {
+  protected:
+    static constexpr int64_t retention_ms = 60'000;
+
+    LinkCompactedCopy() {
+        now_ = 10 * retention_ms;
+        log_.end_offset = 10;
+        log_.checked = true;
+    }
+    void begin_compacted(base::TimestampMs created_ms = 0) {
+        begin({.compacted = true, .delete_retention_ms = retention_ms, .created_ms = created_ms});
+    }
+    /// Batches of one record each.
+    void records_at(const std::vector<base::Offset>& offsets) {
+        base::Bytes all;
+        for (const base::Offset offset : offsets) {
+            kafka::BatchBuilder builder({.compression = {}, .base_offset = offset});
+            builder.add({.timestamp = 1});
+            const base::Bytes batch = std::move(builder).build();
+            all.insert(all.end(), batch.begin(), batch.end());
+        }
+        log_.next_end = offsets.back() + 1;
+        respond({.high_watermark = 100, .log_start = 0, .records = all});
+    }
+};
+
+TEST_F(LinkCompactedCopy, StopsAtAGapAfterAPauseBeyondTheRetentionOfTombstones) {
+    begin_compacted();
+    no_records(10);
+    now_ += retention_ms;
+    records_at({12});
+    now_ += 1;
+    records_at({12, 13, 14});
+    EXPECT_EQ(log_.end(), 15);
+    records_at({15, 17});
+    EXPECT_EQ(failure().reason, CopyFailure::records_missed);
+    EXPECT_EQ(failure().offset, 16);
+    EXPECT_EQ(log_.end(), 15);
+}
+
+TEST_F(LinkCompactedCopy, ANewLeaderJudgesByTheNewestRecord) {
+    begin_compacted();
+    log_.newest = now_ - retention_ms;
+    records_at({12});
+    EXPECT_EQ(log_.end(), 13);
+    log_.newest = now_ + 1;
+    records_at({14});
+    EXPECT_EQ(failure().reason, CopyFailure::records_missed);
+}
+
+TEST_F(LinkCompactedCopy, ANewLeaderContinuesARecentFirstCopy) {
+    begin_compacted(now_ - retention_ms);
+    records_at({12});
+    EXPECT_EQ(log_.end(), 13);
+}
+
+TEST_F(LinkCompactedCopy, AnEmptyLogHasNothingToDelete) {
+    log_.end_offset = 0;
+    begin_compacted();
+    records_at({12});
+    records_at({20});
+    EXPECT_EQ(log_.end(), 21);
+}
+
+TEST_F(LinkCompactedCopy, StopsAtARemovedTail) {
+    begin_compacted();
+    for (int i = 0; i < 4; ++i, now_ += 500) no_records(20);
+    EXPECT_EQ(failure().reason, CopyFailure::records_missed);
+    EXPECT_EQ(log_.end(), 10);
 }
 
 }  // namespace

@@ -52,6 +52,7 @@ struct Copy {
     int32_t epoch = 0;
     int64_t since_ms = 0;  // when it entered the state, by the controller's wall clock
     Drain drain = {};
+    int64_t created_ms = 0;  // 0 if the topic is older than its copying, as after `reverse`
 
     bool operator==(const Copy&) const = default;
 };

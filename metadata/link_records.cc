@@ -91,6 +91,7 @@ v1::Record copy_record(const base::TopicId& topic, const Copy& copy) {
     out->set_state(static_cast<uint32_t>(copy.state));
     out->set_epoch(copy.epoch);
     out->set_since_ms(copy.since_ms);
+    out->set_created_ms(copy.created_ms);
     set_drain(out->mutable_drain(), copy.drain);
     return r;
 }
@@ -189,7 +190,8 @@ base::Status Delta::set_copy(const v1::Copy& r) {
                                           .state = static_cast<base::CopyState>(r.state()),
                                           .epoch = r.epoch(),
                                           .since_ms = r.since_ms(),
-                                          .drain = drain_of(r.drain())});
+                                          .drain = drain_of(r.drain()),
+                                          .created_ms = r.created_ms()});
     auto& changed = topics_[editing.id].partitions;
     for (const auto& p : editing.partitions) changed.insert(p->index);
     return base::ok();

@@ -18,6 +18,9 @@ links::CopyRules copy_rules(const config::LinkSettings& link, const metadata::To
     links::CopyRules rules;
     rules.source_topic_id = topic.copy->source_topic_id;
     rules.compacted = base::contains(configs.topic_list(topic.name, "cleanup.policy"), "compact");
+    if (rules.compacted && !link.skip_missed_records)
+        rules.delete_retention_ms = configs.topic_int(topic.name, "delete.retention.ms");
+    rules.created_ms = topic.copy->created_ms;
     if (metadata::is_registry_topic(topic)) {
         rules.follow_start = false;  // the registry replays all of its topic
         return rules;
@@ -102,9 +105,6 @@ void Copier::update_topic(const Link& link, Topic& topic) {
     const Settings& settings = services_.settings;
     const config::ConfigView configs(*image_, settings.id, settings.static_configs);
     const auto rules = copy_rules(link.settings, current, configs);
-    std::optional<int64_t> delete_retention_ms;
-    if (rules.compacted)
-        delete_retention_ms = configs.topic_int(current.name, "delete.retention.ms");
     std::map<base::PartitionIndex, std::shared_ptr<LedCopy>> before;
     for (const auto& led : std::exchange(topic.copies, {})) before[led->id.index] = led;
     for (const auto& partition : current.partitions) {
@@ -124,7 +124,6 @@ void Copier::update_topic(const Link& link, Topic& topic) {
         }
         LedCopy& led = *topic.copies.back();
         led.copy.set_rules(rules);
-        led.delete_retention_ms = delete_retention_ms;
         update_state(led, current);
     }
     for (const auto& [index, led] : before) led->dropped = true;

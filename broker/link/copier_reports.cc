@@ -42,8 +42,9 @@ void add_to_figures(const LedCopy& led, const kafka::CopyProgress& progress, bas
     if (led.failed) ++figures.failed_partitions;
     // The first copy's lag is the age of the records, but only its duration puts tombstones at
     // risk.
-    if (led.delete_retention_ms && progress.end_offset > 0 &&
-        std::min(lag_ms, now - led.led_since) > *led.delete_retention_ms / 2)
+    const auto& delete_retention_ms = led.copy.rules().delete_retention_ms;
+    if (delete_retention_ms && progress.end_offset > 0 &&
+        std::min(lag_ms, now - led.led_since) > *delete_retention_ms / 2)
         ++figures.tombstone_risk_partitions;
 }
 

@@ -26,8 +26,6 @@ struct LedCopy {
     bool failed = false;
     bool stopped = false;  // its end is recorded
     bool dropped = false;  // it has another leader epoch, or is no longer a read-only copy
-    /// Compaction at the source may remove a tombstone before a copy with this lag has it.
-    std::optional<int64_t> delete_retention_ms = {};
 
     links::PartitionCopy copy = {};
     uint64_t unreported_bytes = 0;
@@ -66,6 +64,11 @@ class LeaderLog final : public links::CopyLog {
     base::Offset start() const override { return partition_.log().start(); }
     base::Offset end() const override { return partition_.log().end(); }
     base::Offset high_watermark() const override { return partition_.high_watermark(); }
+    base::TimestampMs max_timestamp() const override {
+        const auto found = partition_.log().max_timestamp(end());
+        if (!found.ok()) return -1;
+        return found->value_or(storage::TimestampOffset{}).timestamp;
+    }
     storage::CopyPosition position() const override { return partition_.copy_position(); }
     void recheck() override { partition_.recheck_copy(); }
     storage::CopyResult append(base::View batches, storage::Missed missed) override {

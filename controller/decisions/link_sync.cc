@@ -154,7 +154,8 @@ void LinkSync::create_copies(std::span<const base::TopicId> ids) {
                                .source_topic_id = source_ids[row.name],
                                .state = promoting ? CopyState::draining : CopyState::copying,
                                .since_ms = now_,
-                               .drain = {.timeout_ms = promoting ? link_.drain.timeout_ms : 0}}));
+                               .drain = {.timeout_ms = promoting ? link_.drain.timeout_ms : 0},
+                               .created_ms = now_}));
     next_stage();
 }
 
