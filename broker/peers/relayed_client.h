@@ -21,8 +21,8 @@ inline constexpr char kListenerKey[] = "listener-bin";
 inline constexpr char kPrincipalKey[] = "principal-bin";  // if the client is authenticated
 inline constexpr char kTokenKey[] = "by-token";           // if it used a delegation token
 inline constexpr char kGroupKey[] = "group-bin";          // once for each of its groups
-/// Present if the requests are the node's own, such as a link's commits. Ignored unless the caller
-/// has proved that it is a node.
+/// Present if the requests are the node's own, such as a link's commits. Ignored unless
+/// may_be_node() holds for the caller.
 inline constexpr char kNodeKey[] = "as-node";
 /// Present for ClientFamily::other. Older nodes never send it, and their clients keep the
 /// differences that apply to librdkafka and Moldau's own clients alike.

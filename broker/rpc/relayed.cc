@@ -39,10 +39,14 @@ class Relayed final : public ByteFlow, public BidiReactor, private Work {
     RelayedClient client() {
         Principal principal;
         // Where the listener is open, anybody could name himself.
-        const bool trusted = client_of(context_, host().security).principal->node;
+        const auto caller = client_of(context_, host().security).principal;
+        const bool trusted = caller->node;
         principal.authenticated = trusted && context_.client_metadata().contains(kPrincipalKey);
-        if (principal.authenticated) principal.name = told(kPrincipalKey);
-        principal.node = trusted && context_.client_metadata().contains(kNodeKey);
+        // An open listener already accepts any caller as a voter or a follower.
+        principal.node =
+            may_be_node(host(), *caller) && context_.client_metadata().contains(kNodeKey);
+        if ((trusted || principal.node) && context_.client_metadata().contains(kPrincipalKey))
+            principal.name = told(kPrincipalKey);
         principal.by_token =
             principal.authenticated && context_.client_metadata().contains(kTokenKey);
         for (const auto& [key, value] : context_.client_metadata())

@@ -17,11 +17,6 @@ namespace {
 
 constexpr size_t kMaxCommitsInFlight = 16;
 constexpr int64_t kMaxPositionRefreshMs = 3'600'000;
-/// A broker grants a node's rights only to a caller that has shown a node's certificate.
-constexpr char kUntrustedBroker[] =
-    "other brokers here deny the link's requests (with an authorizer, the controller listener "
-    "needs "
-    "TLS)";
 
 /// kNoBroker if the group's partition has no leader, or doesn't exist yet.
 base::BrokerId home_coordinator(const metadata::Image& image, const std::string& group) {
@@ -154,8 +149,6 @@ void GroupSync::read_ends(const RoundPtr& round) {
     const auto on_ends = [this, round](const handlers::EndOffsets& ends) {
         for (const auto& [partition, end] : ends) {
             const auto topic = context_.image().topic(partition.topic);
-            if (topic && end.error == kafka::ErrorCode::topic_authorization_failed)
-                round->outcome.errors.add(kUntrustedBroker, topic->name);
             if (!topic || end.error != kafka::ErrorCode::none) continue;
             const auto range = round->outcome.copies.find({topic->name, partition.index});
             if (range != round->outcome.copies.end()) range->second.end = end.offset;

@@ -80,7 +80,7 @@ Supervisors::~Supervisors() = default;
 
 void Supervisors::on_image() {
     const metadata::ImagePtr image = local_.image;
-    if (stopped_ || (running_.empty() && image->links().size() == 0)) return;
+    if (stopped_ || (running_.empty() && image->links().empty())) return;
     auto before = std::exchange(running_, {});
     for (const auto& [name, link] : image->links()) {
         if (link->state == base::LinkState::paused || link->state == base::LinkState::finished ||
