@@ -26,9 +26,16 @@ void LinkProgress::report(const metadata::Image& image, const kafka::SyncLinkReq
     const auto link = image.link(request.name);
     if (!link || link->id != request.link_id) return;
     auto& parts = syncs_[link->id];
-    for (const auto& progress : request.progress)
-        if (parts.size() < max_parts || parts.contains(progress.part))
-            parts[progress.part] = {now, progress};
+    for (kafka::SyncProgress progress : request.progress) {
+        const auto last = parts.find(progress.part);
+        if (last == parts.end() && parts.size() >= max_parts) continue;
+        // A new supervisor does not know when its predecessor succeeded.
+        if (last != parts.end() && progress.age_ms < 0 && last->second.progress.age_ms >= 0) {
+            progress.age_ms = last->second.progress.age_ms + now - last->second.received_at;
+            progress.count = last->second.progress.count;
+        }
+        parts[progress.part] = {now, progress};
+    }
 }
 
 void LinkProgress::prune(const metadata::Image& image, base::InstantMs now) {

@@ -283,6 +283,10 @@ TEST_F(LinksTest, DescriptionsHideSecretsAndOldProgress) {
     synced.progress = {{"groups", 10, 1, ""}};
     progress.report(*cluster_.image(), synced, 100);
     EXPECT_EQ(described(5100).sync.at(0).age_ms, 5010);
+    synced.progress = {{"groups", -1, 0, "the source is gone"}};  // of a new supervisor
+    progress.report(*cluster_.image(), synced, 6100);
+    EXPECT_EQ(described(7100).sync.at(0),
+              (kafka::SyncProgress{"groups", 7010, 1, "the source is gone"}));
 }
 
 TEST_F(LinksTest, TheSupervisorMovesOnlyWhenItsBrokerIsFenced) {
