@@ -72,6 +72,8 @@ kafka::OffsetCommitRequest PositionSync::plan(const std::string& group, const Po
             seen.overrides = false;
             const char* const reason = "groups that have members here don't get positions";
             if (ours == nullptr) unsettled[partition.topic].add(reason, group);
+            else if (ours->offset < wanted.offset)
+                remarks.add("groups that have members here keep their older positions", group);
             else remarks.add(reason, group);
             continue;
         }

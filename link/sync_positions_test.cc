@@ -87,6 +87,7 @@ TEST_F(PositionSyncTest, LeavesAGroupWithMembersAlone) {
     consume_here(10);
     EXPECT_EQ(sync(), -1);
     EXPECT_TRUE(unsettled.empty());
+    EXPECT_THAT(remarks.text(), testing::HasSubstr("older positions: g"));
 }
 
 TEST_F(PositionSyncTest, FollowsARewindThatHappenedWhileNoSupervisorRan) {

@@ -8,6 +8,7 @@
 #include "cli/links/link_wait.h"
 #include "cli/terminal/prompt.h"
 #include "io/shard.h"
+#include "link/sync_topics.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {
@@ -47,6 +48,11 @@ struct LinkPromote : LinkCommand {
         ASSIGN_OR_RETURN(const DescribedLink link,
                          wait_until_writable(common, common.deadline() + margin, name, topics));
         print_cut_over(common, link, "promoted");
+        // Whatever the link left out is now final.
+        for (const kafka::SyncProgress& sync : link.sync)
+            if (!sync.error.empty() && sync.part != "promotion" &&
+                (topics.empty() || sync.part == "groups"))
+                print_warning(sync.part + ": " + sync.error);
         return base::ok();
     }
 };
@@ -111,6 +117,7 @@ struct LinkReverse : LinkCommand {
         std::set<std::string> names;
         for (const auto& reversal : request.reversals) names.insert(reversal.name);
         ASSIGN_OR_RETURN(const auto found, existing_topics(here, names));
+        RETURN_IF_ERROR(warn_of_other_topics(here, settings, names));
         // The link copies a topic that was deleted here like any new one.
         std::erase_if(request.reversals, [&](const auto& reversal) {
             return std::ranges::count(found, reversal.name, &Topic::name) == 0;
@@ -118,6 +125,26 @@ struct LinkReverse : LinkCommand {
         ASSIGN_OR_RETURN(const auto partitions, select_partitions(found));
         ASSIGN_OR_RETURN(const auto listing, list_all_offsets(here, {partitions}));
         return reversal_cuts(request.reversals, listing);
+    }
+
+    /// Such as a topic that was created just before the failover, or deleted after it.
+    static base::Status warn_of_other_topics(KafkaClient& here,
+                                             const config::LinkSettings& settings,
+                                             const std::set<std::string>& reversed) {
+        ASSIGN_OR_RETURN(const auto all, here.retry([&] { return here.metadata(std::nullopt); }));
+        const auto copies = read_only_copies(here);
+        std::vector<std::string> others;
+        for (const Topic& topic : all.topics) {
+            const std::string name = topic.name.value_or("");
+            if (links::is_selected(topic, settings) && !reversed.contains(name) &&
+                !copies.contains(name))
+                others.push_back(name);
+        }
+        constexpr size_t max_names = 10;
+        if (!others.empty())
+            print_warning("the source has no copy of these topics, so they stay writable here: " +
+                          abridged(others, max_names));
+        return base::ok();
     }
 
     static void print(const kafka::AlterLinkRequest& request,

@@ -2,6 +2,7 @@
 
 #include "cli/cluster/topics.h"
 #include "cli/commands/offset_changes.h"
+#include "cli/links/link_requests.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
@@ -38,10 +39,13 @@ base::Status TopicTrim::run() const {
     ASSIGN_OR_RETURN(const PartitionErrors failed, delete_records(client, first_offsets(listing)));
     print(listing, failed);
     if (failed.empty()) return base::ok();
-    const bool compacted =
-        failed.begin()->second == kafka::name(kafka::ErrorCode::policy_violation);
-    return base::precondition("can't trim " + errors_text(failed) +
-                              (compacted ? kTrimPolicyAdvice : ""));
+    const std::string text = "can't trim " + errors_text(failed);
+    if (failed.begin()->second != kafka::name(kafka::ErrorCode::policy_violation))
+        return base::precondition(text);
+    const auto copies = read_only_copies(client);
+    if (!copies.contains(topic)) return base::precondition(text + kTrimPolicyAdvice);
+    return base::precondition(text + "\nIt is a read-only copy of the link '" + copies.at(topic) +
+                              "'. Trim it at the source, or promote it first.");
 }
 
 base::Result<OffsetListing> TopicTrim::plan() const {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "cli/cluster/transactions.h"
+#include "cli/links/link_requests.h"
 #include "cli/partitions/moves.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
@@ -72,6 +73,15 @@ struct TransactionList {
     base::Status show_hanging(KafkaClient& client) const {
         ASSIGN_OR_RETURN(const auto partitions, partitions_to_search(client));
         ASSIGN_OR_RETURN(HangingTransactions all, find_hanging(client, partitions));
+        if (!all.found.empty() || !all.in_doubt.empty()) {
+            // The transactions of a link's copy have their coordinators at the source.
+            const auto copies = read_only_copies(client);
+            const auto is_copied = [&copies](const OpenTransaction& txn) {
+                return copies.contains(txn.partition.first);
+            };
+            std::erase_if(all.found, is_copied);
+            std::erase_if(all.in_doubt, is_copied);
+        }
         const int64_t idle_ms = open_for_ms(hanging_after_seconds);
         const auto found = idle_for(idle_ms, io::wall_clock(), std::move(all.found));
         const auto in_doubt = idle_for(idle_ms, io::wall_clock(), std::move(all.in_doubt));

@@ -18,7 +18,7 @@ base::Result<StoredCredentials> read_user_dump(std::istream& in) {
     UserDump dump;
     std::string buffer(max_line_bytes, '\0');
     while (in.getline(buffer.data(), static_cast<std::streamsize>(buffer.size())))
-        RETURN_IF_ERROR(dump.add_line(buffer.c_str()));
+        RETURN_IF_ERROR(dump.add_line(buffer.data()));
     if (!in.eof()) return base::invalid("it can't be read, or has a line longer than 16 MiB");
     return dump.credentials();
 }

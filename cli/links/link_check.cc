@@ -6,6 +6,7 @@
 #include "cli/terminal/output.h"
 #include "config/broker_options.h"
 #include "config/topic_options.h"
+#include "controller/decisions/names.h"
 
 namespace cli {
 namespace {
@@ -156,6 +157,15 @@ class LinkChecker {
                     settings_.schemas_topic);
         add_for(clashes, blocker, "this cluster has topics with the same names",
                 "Delete them here, or leave them out: --exclude-topic NAME");
+        const auto collides = [&target](const SourceSurvey::Topic& topic) {
+            return controller::may_collide(topic.name) && !target.topics.contains(topic.name) &&
+                   std::ranges::any_of(target.topics, [&topic](const std::string& ours) {
+                       return controller::collide(topic.name, ours);
+                   });
+        };
+        add_for(topics_where(collides), blocker,
+                "this cluster has topics whose names differ only in '.' and '_' from",
+                "Delete them here, or leave these out: --exclude-topic NAME");
         const int64_t replicas = settings_.replication_factor > 0 ? settings_.replication_factor
                                                                   : target.replication_factor;
         const int64_t needed = out_.bytes.value_or(0) * replicas;

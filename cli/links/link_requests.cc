@@ -62,6 +62,14 @@ base::Result<std::vector<DescribedLink>> list_links(KafkaClient& client) {
     return request_links(client, std::nullopt);
 }
 
+std::map<std::string, std::string> read_only_copies(KafkaClient& client) {
+    std::map<std::string, std::string> out;
+    for (const DescribedLink& link : list_links(client).value_or(std::vector<DescribedLink>()))
+        for (const DescribedCopy& topic : link.topics)
+            if (topic.state != base::CopyState::writable) out[topic.name] = link.name;
+    return out;
+}
+
 base::Result<DescribedLink> describe_link(KafkaClient& client, const std::string& name,
                                           const std::vector<std::string>& topics) {
     ASSIGN_OR_RETURN(auto links, request_links(client, name));

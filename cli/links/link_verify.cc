@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <thread>
 
 #include "cli/cluster/describe.h"
@@ -247,6 +248,9 @@ class LinkVerifier {
             if (!offsets.empty()) pending.emplace_back(group, std::move(offsets));
         }
         out_.groups = std::ssize(pending);
+        ASSIGN_OR_RETURN(const auto ours, at_copy([&] { return list_groups(copy_); }));
+        for (const ListedGroup& group : ours)
+            if (!group.protocol_type.empty()) joined_here_.insert(group.group_id);
         const Deadline end = end_of_grace(settings_.sync_groups_interval_ms);
         for (const auto& [group, offsets] : pending) {
             ASSIGN_OR_RETURN(std::string difference, group_difference(group, offsets));
@@ -264,6 +268,7 @@ class LinkVerifier {
                                                const TopicOffsets& earlier) {
         ASSIGN_OR_RETURN(const auto here, at_copy([&] { return positions_of(copy_, group); }));
         ASSIGN_OR_RETURN(auto current, at_source([&] { return positions_of(source_, group); }));
+        bool has_moved = false;
         for (const auto& [partition, before] : earlier) {
             const base::Offset now = current.try_emplace(partition, before).first->second;
             const Copied& copied = copies_.at(partition);
@@ -271,11 +276,15 @@ class LinkVerifier {
             if (found == here.end())
                 return fmt::format("offset {} of {} is missing here", now,
                                    partition_text(partition));
+            const bool ahead = found->second > std::max(before, now) && !copied.cut_over;
+            has_moved = has_moved || ahead;
             if (found->second < std::min({before, now, copied.end}) ||
-                (found->second > std::max(before, now) && !copied.cut_over))
+                (ahead && !joined_here_.contains(group.group_id)))
                 return fmt::format("its offset in {} is {} at the source, and {} here",
                                    partition_text(partition), now, found->second);
         }
+        if (has_moved)
+            out_.notes.push_back("group " + group.group_id + " is further here than at the source");
         return "";
     }
 
@@ -291,6 +300,7 @@ class LinkVerifier {
     const VerifyOptions& options_;
     std::map<std::string, int64_t> source_partitions_;  // by topic
     std::map<TopicPartition, Copied> copies_;
+    std::set<std::string> joined_here_;  // groups that may have had members in this cluster
     Progress progress_;
     LinkVerification out_;
 };

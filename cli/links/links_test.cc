@@ -158,6 +158,12 @@ TEST(LinkCheck, BlocksOnNamesSpaceAndOldFormats) {
     EXPECT_EQ(limited.duration_ms, 4000);
 }
 
+TEST(LinkCheck, BlocksOnANameThatCollidesHere) {
+    const SourceSurvey source{.cluster_id = "source", .topics = {{.name = "a.b"}}};
+    EXPECT_EQ(check_link(source, TargetSurvey{.topics = {"a-b"}}, settings_for({})).blockers(), 0);
+    EXPECT_EQ(check_link(source, TargetSurvey{.topics = {"a_b"}}, settings_for({})).blockers(), 1);
+}
+
 TEST(LinkCheck, WarnsOfFeaturesThatMoldauLacks) {
     const SourceSurvey source{
         .topics = {{.name = "orders",

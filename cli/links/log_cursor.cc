@@ -14,9 +14,9 @@ size_t record_hash(const kafka::BatchView& batch, const kafka::Record& record) {
     const auto field = [](const std::optional<base::View>& bytes) {
         return std::pair(bytes.has_value(), base::as_text(bytes.value_or(base::View())));
     };
+    // Not the transactional bit, which Moldau's compaction clears and Kafka's keeps.
     size_t out = absl::HashOf(batch.producer_id().value, batch.producer_epoch(), batch.control(),
-                              batch.transactional(), record.timestamp, field(record.key),
-                              field(record.value));
+                              record.timestamp, field(record.key), field(record.value));
     for (const kafka::RecordHeader& header : record.headers)
         out = absl::HashOf(out, header.key, field(header.value));
     return out;

@@ -12,7 +12,7 @@ def start_offset(cluster: Cluster | SourceKafka, group: str) -> int | None:
     if group not in [row["group"] for row in cluster("group", "list", "-o", "json").json]:
         return None
     rows = cluster("group", "describe", group, "-o", "json").json[0]["partitions"]
-    return rows[0]["start"] if rows else None
+    return rows[0]["committed"] if rows else None
 
 
 def check_move(source: Cluster | SourceKafka, address: str, destination: Cluster, topic: str) -> None:
