@@ -144,6 +144,25 @@ TEST(CompareLogs, FindsOtherValuesAndMissingRecords) {
     EXPECT_EQ(cleaned.compacted, 2);
 }
 
+TEST(CompareLogs, IgnoresTheTransactionalBitThatCompactionClears) {
+    const auto cursor = [](bool transactional) {
+        const auto fetch = [transactional](base::Offset) -> base::Result<base::Bytes> {
+            kafka::BatchBuilder builder;
+            builder.add(1, "key", "value");
+            base::Bytes batch = std::move(builder).build();
+            kafka::BatchEditor editor(batch);
+            if (transactional) editor.set_attributes(kafka::batch_attribute::transactional);
+            editor.update_crc();
+            return batch;
+        };
+        return LogCursor(fetch, {0, 1});
+    };
+    LogCursor theirs = cursor(true), ours = cursor(false);
+    LogComparison out;
+    EXPECT_TRUE(compare_logs(theirs, ours, true, out).ok());
+    EXPECT_EQ(out.equal, 1);
+}
+
 TEST(LinkCheck, BlocksOnNamesSpaceAndOldFormats) {
     const SourceSurvey source{.cluster_id = "source",
                               .topics = {{.name = "orders", .bytes = 4000},

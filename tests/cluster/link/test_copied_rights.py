@@ -16,9 +16,10 @@ def changes_by_link(cluster: Cluster) -> list[tuple[str, str]]:
 
 
 def test_copied_rights_are_audited_and_verified(tmp_path: pathlib.Path) -> None:
-    with contextlib.closing(Cluster(tmp_path / "source", secure=True)) as source, \
-            contextlib.closing(Cluster(tmp_path / "destination", secure=True)) as destination:
+    with contextlib.ExitStack() as stack:
+        source = stack.enter_context(contextlib.closing(Cluster(tmp_path / "source", secure=True)))
         source.start()
+        destination = stack.enter_context(contextlib.closing(Cluster(tmp_path / "destination", secure=True)))
         destination.start()
         login = ("--source-config", source.folder / "client.properties")
         source("acl", "allow", "ann", "--operation", "read", "--topic", "orders")

@@ -4,8 +4,6 @@ from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
 from tests.support.link import SourceKafka, create_link, wait_for_note
 
-QUICK = ("--set", "sync.groups.interval.ms=50", "--set", "promote.quiet.ms=100", "--set", "schemas.topic=")
-
 
 def start_offset(cluster: Cluster | SourceKafka, group: str) -> int | None:
     """In the group's only partition."""
@@ -22,7 +20,7 @@ def check_move(source: Cluster | SourceKafka, address: str, destination: Cluster
     source("produce", topic, stdin="a\nb\nc\nd\n")
     source("group", "config", group, "--set", "share.delivery.count.limit=3")
     source("group", "seek", group, topic, "--share", "--to", 3, "--yes")
-    create_link(destination, topic, address, topic, *QUICK)
+    create_link(destination, topic, address, topic)
     wait_until(lambda: start_offset(destination, group) == 3, "the start offset is copied")
     source("group", "seek", group, topic, "--to", 1)
     wait_until(lambda: start_offset(destination, group) == 1, "the rewind is copied")
@@ -44,7 +42,7 @@ def test_a_share_group_that_has_read_further_here_keeps_its_place(source: Cluste
     source("topic", "create", "early", "-p", 1)
     source.produce("early", ["a", "b", "c"])
     source("group", "seek", "early-workers", "early", "--share", "--to", 1, "--yes")
-    create_link(destination, "early", source.address(), "early", *QUICK)
+    create_link(destination, "early", source.address(), "early")
     wait_until(lambda: start_offset(destination, "early-workers") == 1, "the start offset is copied")
     assert destination("consume", "early", "--share", "early-workers", "--count", 2).out.split() == ["b", "c"]
     wait_for_note(destination, "early", "groups", "keep their place")
