@@ -18,7 +18,7 @@ def kafka(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SourceKafka]:
 @pytest.fixture(scope="module")
 def source(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     """A Moldau broker to copy from."""
-    with running_moldau(tmp_path_factory.mktemp("source") / "cluster") as cluster:
+    with running_moldau(tmp_path_factory.mktemp("source") / "cluster", "log.cleaner.backoff.ms=100") as cluster:
         yield cluster
 
 

@@ -16,7 +16,7 @@ from tests.harness.command import OK, moldau
 from tests.harness.local import Cluster
 from tests.harness.ports import controller_port, free_port
 from tests.support.issuer import encoded
-from tests.support.link import SourceKafka, link_status, running_kafka, wait_for_end, wait_for_syncs
+from tests.support.link import SourceKafka, link_status, running_kafka, wait_for_end, wait_for_note, wait_for_syncs
 
 PASSWORD = "pass-w0rd-of-the-link"
 SESSION_SECONDS = 5
@@ -120,7 +120,8 @@ def test_a_link_copies_and_promotes_and_shows_no_secret(secured: SecuredSource, 
     shown = repr(destination("link", "create", way, *secured.link_options(way), "--topic", way,
                              "--set", "promote.quiet.ms=0"))
     wait_for_end(destination, way, 2)
-    wait_for_syncs(destination, way, "options", "groups", "acls", "quotas")
+    wait_for_syncs(destination, way, "options", "groups", "quotas")
+    wait_for_note(destination, way, "acls", "no effect until this cluster has an authorizer")
     verified = destination("link", "verify", way, *secured.link_options(way)[2:])
     assert "no differences in 2 records" in verified.out
     shown += repr(verified) + repr(destination("link", "promote", way))

@@ -10,7 +10,7 @@ from tests.harness.local import Cluster
 from tests.harness.paths import ROOT
 from tests.harness.waiting import wait_until
 from tests.support import calls
-from tests.support.batches import batch
+from tests.support.batches import batch, record
 from tests.support.link import (
     create_link,
     leader_of,
@@ -51,6 +51,38 @@ def test_missed_records_stop_a_partition_until_skipping_is_allowed(source: Clust
     documented = set(re.findall(r"`(moldau_link_\w+)", (ROOT / "docs/metrics.md").read_text(encoding="utf-8")))
     assert documented
     wait_until(lambda: documented <= Metrics(destination).names(), "all documented metrics appear")
+
+
+def test_a_missed_tombstone_stops_a_compacted_copy_until_skipping_is_allowed(source: Cluster,
+                                                                             destination: Cluster) -> None:
+    source("topic", "create", "keyed", "-p", 1, "-c", "cleanup.policy=compact", "-c", "delete.retention.ms=1",
+           "-c", "segment.ms=1", "-c", "min.cleanable.dirty.ratio=0")
+    create_link(destination, "keyed", source.address(), "keyed")
+    fillers: list[str] = []
+    with source.connect() as connection:
+        def write(key: bytes, value: bytes | None) -> None:
+            assert calls.produce(connection, "keyed", batch(count=1, records=record(0, value, key=key)))[0] == 0
+
+        def tombstone_is_gone() -> bool:
+            fillers.append(str(len(fillers)))  # a new segment, so that the earlier ones are compacted
+            write(fillers[-1].encode(), fillers[-1].encode())
+            return not any(b"deleted key" in stored for stored in stored_batches(source.port, "keyed"))
+
+        write(b"deleted key", b"outdated")
+        wait_for_end(destination, "keyed", 1)
+        destination("link", "pause", "keyed")
+        write(b"deleted key", None)
+        time.sleep(2.1)  # a copy counts as behind after at least 2 s
+        wait_until(tombstone_is_gone, "the source has compacted the key away")
+    destination("link", "resume", "keyed")
+    status = wait_for_failure(destination, "keyed", "keyed")
+    assert (status["failure"], status["failure_offset"]) == ("records_missed", 1)
+    assert "delete.retention.ms" in status["error"]
+
+    destination("link", "alter", "keyed", "--set", "skip.missed.records=true")
+    destination("link", "resume", "keyed")
+    wait_for_end(destination, "keyed", 2 + len(fillers))
+    assert destination.consume("keyed") == ["outdated", *fillers]
 
 
 def test_a_deleted_or_recreated_source_topic_stops_its_copy_and_keeps_its_records(source: Cluster,
