@@ -1,26 +1,21 @@
 """The ACLs and quotas that a link copies are audited and verified."""
 
-import contextlib
-import json
 import pathlib
 
 from tests.harness.command import UNMET
 from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
-from tests.support.link import create_link
+from tests.support.link import create_link, running_moldau
 
 
 def changes_by_link(cluster: Cluster) -> list[tuple[str, str]]:
-    records = map(json.loads, cluster("audit", "-o", "json").out.splitlines())
+    records = cluster.run("audit", "-o", "json").json_lines
     return sorted((row["operation"], row["resource"]) for row in records if row["principal"] == "Link:old")
 
 
 def test_copied_rights_are_audited_and_verified(tmp_path: pathlib.Path) -> None:
-    with contextlib.ExitStack() as stack:
-        source = stack.enter_context(contextlib.closing(Cluster(tmp_path / "source", secure=True)))
-        source.start()
-        destination = stack.enter_context(contextlib.closing(Cluster(tmp_path / "destination", secure=True)))
-        destination.start()
+    with (running_moldau(tmp_path / "source", secure=True) as source,
+          running_moldau(tmp_path / "destination", secure=True) as destination):
         login = ("--source-config", source.folder / "client.properties")
         source("acl", "allow", "ann", "--operation", "read", "--topic", "orders")
         source("quota", "set", "--user", "ann", "producer_byte_rate=2222")
