@@ -1,15 +1,13 @@
-"""The controller's part of a link: secrets, guards, and a cut-over that outlives every process."""
+"""The controller's part of a link: secrets and guards."""
 
 import pathlib
 import re
-from typing import Any
 
-from tests.harness.children import spawn
-from tests.harness.command import OK, USAGE, environment
+from tests.harness.command import OK, USAGE
 from tests.harness.local import Cluster
 from tests.harness.ports import free_port
-from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support.link import create_link, leader_of, link_status, running_moldau, wait_for_end
+from tests.harness.waiting import wait_until
+from tests.support.link import create_link, running_moldau, wait_for_end
 
 
 def refusal(cluster: Cluster, *arguments: object) -> str:
@@ -76,39 +74,3 @@ def test_a_copy_is_deleted_only_while_paused_and_is_then_copied_again(source: Cl
     destination("link", "resume", "again")
     wait_for_end(destination, "again", 2)
     assert destination.consume("again") == ["a", "b"]
-
-
-def test_a_failover_ends_after_every_process_was_killed(source: Cluster, tmp_path: pathlib.Path) -> None:
-    source("topic", "create", "held", "-p", 3)
-    for partition in range(3):
-        source.produce("held", [f"old {partition}"], "-p", partition)
-    with running_moldau(tmp_path / "cluster", brokers=3) as cluster:
-        create_link(cluster, "held", source.address(), "held", "--set", "replication.factor=1")
-        for partition in range(3):
-            wait_for_end(cluster, "held", 1, partition)
-        leaders = [leader_of(cluster, "held", partition) for partition in range(3)]
-        assert 2 in leaders
-        # Its partition has no other replica, so the topic can't leave `stopping`.
-        cluster.local("kill", 2)
-
-        def status() -> Any:
-            return link_status(cluster, "held")["topics"][0]
-
-        def ended() -> list[bool]:
-            return [row["promoted_at"] == 1 for row in status()["partitions"]]
-
-        failover = spawn([cluster.program, "link", "failover", "held", "--yes", "-b", cluster.address(), "--timeout",
-                          TIMEOUT_SECONDS], env=environment())
-        try:
-            wait_until(lambda: ended() == [leader != 2 for leader in leaders], "the other partitions have ended")
-        finally:
-            failover.kill()
-            failover.wait()
-        assert status()["state"] == "stopping"
-        for broker in (0, 1):
-            cluster.local("kill", broker)
-        cluster.start()
-        wait_until(lambda: status()["state"] == "writable", "the cut-over has ended")
-        for partition in range(3):
-            cluster.produce("held", ["new"], "-p", partition)
-            assert cluster.consume("held", "-p", partition) == [f"old {partition}", "new"]

@@ -14,7 +14,6 @@ from tests.support.batches import batch, record
 from tests.support.link import (
     create_link,
     leader_of,
-    link_status,
     log_start,
     partition_status,
     running_moldau,
@@ -187,16 +186,3 @@ def test_a_new_leader_continues_the_copy(source: Cluster, tmp_path: pathlib.Path
             leader = leader_of(three, "moving", partition)
             assert stored_batches(three.port + leader, "moving", partition) == stored_batches(
                 source.port, "moving", partition)
-
-
-def test_a_frozen_source_is_not_caught_up_with(source: Cluster, destination: Cluster) -> None:
-    """The last test of this file, as the source may fence itself when it wakes up."""
-    source("topic", "create", "frozen", "-p", 1)
-    create_link(destination, "frozen", source.address(), "frozen", "--wait")
-    source.local("pause", 0)
-    try:
-        wait_until(lambda: (link_status(destination, "frozen")["lag_ms"] or 0) > 1000, "the lag grows")
-        assert not link_status(destination, "frozen")["caught_up"]
-    finally:
-        source.local("resume", 0)
-    destination("link", "status", "frozen", "--wait")

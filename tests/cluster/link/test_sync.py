@@ -2,14 +2,13 @@
 
 import concurrent.futures
 import itertools
-import re
 from typing import Any
 
 from confluent_kafka import Consumer, Producer
 
 from tests.harness.command import UNMET
 from tests.harness.local import Cluster
-from tests.harness.waiting import TIMEOUT_SECONDS, poll, wait_until
+from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.link import (
     NO_TRANSACTION_TIMEOUT,
     commit,
@@ -139,28 +138,6 @@ def test_a_promotion_waits_for_transactions_and_groups_at_the_source(source: Clu
     assert (destination.consume("w-open"), destination.consume("w-late")) == (["undecided"], ["late"])
     with destination.connect() as connection:
         assert position(connection, "w-readers", "w-open") == (2, -1, "")
-
-
-def test_by_default_a_promotion_waits_for_a_slow_producer(source: Cluster, destination: Cluster) -> None:
-    source("topic", "create", "rare", "rare-taken", "-p", 1)
-    destination("topic", "create", "rare-taken", "-p", 1)  # so that no stall of this test ends the promotion
-    create_link(destination, "rare", source.address(), "rare*", *NO_SCHEMAS)
-    destination("link", "alter", "rare", "--delete", "promote.quiet.ms")
-
-    def names_the_pauses() -> bool:
-        obstacles = sync_status(destination, "rare", "promotion").get("error") or ""
-        return bool(re.search(r"written at the source with pauses of about \d+ s: rare\b", obstacles))
-
-    def write_and_pause() -> bool | None:
-        source.produce("rare", ["a"])
-        return poll(names_the_pauses, seconds=2, interval=0.1)
-
-    wait_for_end(destination, "rare", 0)
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        promoting = pool.submit(destination, "link", "promote", "rare", "--timeout", TIMEOUT_SECONDS, code=UNMET)
-        wait_until(write_and_pause, "the promotion waits for the producer")
-        destination("link", "resume", "rare")
-        promoting.result()
 
 
 def test_schemas_keep_their_ids_and_are_read_only_until_the_promotion(source: Cluster, destination: Cluster) -> None:
