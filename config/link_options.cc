@@ -12,6 +12,8 @@ namespace config {
 
 namespace {
 
+constexpr char kFollowLogStart[] = "follow.log.start";
+
 bool glob_matches(std::string_view pattern, std::string_view name) {
     size_t star = pattern.find('*');
     if (star == std::string_view::npos) return pattern == name;
@@ -92,6 +94,11 @@ bool NameFilter::matches(std::string_view name) const {
     return std::ranges::any_of(include, covers) && std::ranges::none_of(exclude, covers);
 }
 
+bool follows_log_start(const Configs& options) {
+    const auto found = options.find(kFollowLogStart);
+    return found == options.end() || found->second == "true";
+}
+
 base::Result<LinkSettings> parse_link_options(const Configs& options) {
     constexpr int64_t hour_ms = 3'600'000;
     LinkSettings out;
@@ -112,7 +119,7 @@ base::Result<LinkSettings> parse_link_options(const Configs& options) {
     reader.read("promote.quiet.ms", out.promote_quiet_ms, 0, hour_ms);
     reader.read("max.bytes.per.second", out.max_bytes_per_second, 1, int64_t{1} << 40);
     reader.read_start("start", out.start_timestamp);
-    reader.read("follow.log.start", out.follow_log_start);
+    reader.read(kFollowLogStart, out.follow_log_start);
     reader.read("skip.missed.records", out.skip_missed_records);
     reader.read("replication.factor", out.replication_factor, 1,
                 std::numeric_limits<int16_t>::max());

@@ -47,6 +47,9 @@ struct LinkSettings {
 /// client properties. Never fails for the options of a link in the metadata.
 base::Result<LinkSettings> parse_link_options(const Configs&);
 
+/// LinkSettings::follow_log_start of valid options.
+bool follows_log_start(const Configs&);
+
 /// Whether the option's value must never be shown or logged.
 bool is_link_secret(std::string_view name);
 

@@ -400,7 +400,9 @@ void Partition::maintain(base::TimestampMs now) {
 
 void Partition::apply_retention(base::TimestampMs now) {
     CHECK(shard_.here());
-    if (!writable() || (retention_paused_ && !(dir_ && dir_->full()))) return;
+    // A copy's segments end elsewhere than the source's, and could expire while those don't.
+    const bool suspended = retention_paused_ || follows_source_start_;
+    if (!writable() || (suspended && !(dir_ && dir_->full()))) return;
     const Offset start = log_->start();
     note_maintenance(log_->apply_retention(high_watermark(), now).status());
     if (log_->start() != start) start_moved();

@@ -377,6 +377,7 @@ class Partition {
     replica::Replica replica_;
     bool was_served_ = false;
     replica::Copy::Mode copy_mode_ = replica::Copy::Mode::writable;
+    bool follows_source_start_ = false;
     base::InstantMs session_lost_at_ = 0;  // when in_session_ became false
     std::shared_ptr<Partition*> alive_;    // a sync that comes back finds this, or nothing
     base::Status failure_;                 // of the store; the log keeps its own

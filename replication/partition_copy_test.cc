@@ -52,6 +52,19 @@ class CopiedPartitionTest : public PartitionTest {
     std::shared_ptr<set_aside::Archive> archive;
 };
 
+TEST_F(CopiedPartitionTest, TheSourcesRetentionReplacesItsOwn) {
+    constexpr base::TimestampMs much_later = base::TimestampMs{1} << 50;
+    row.copy.follows_start = true;
+    assign(Mode::copying);
+    ASSERT_TRUE(copy(0, 2));
+    shards.settle();
+    partition->apply_retention(much_later);
+    EXPECT_EQ(partition->log().start(), 0);
+    assign(Mode::writable);
+    partition->apply_retention(much_later);
+    EXPECT_EQ(partition->log().start(), 2);
+}
+
 TEST_F(CopiedPartitionTest, OnlyTheLinkWritesToACopy) {
     EXPECT_FALSE(copy(0, 2));
     assign(Mode::copying);

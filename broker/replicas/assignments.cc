@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "config/link_options.h"
 #include "metadata/features.h"
 #include "metadata/link.h"
 
@@ -16,14 +17,17 @@ replica::Copy::Mode copy_mode(base::CopyState state) {
     return state == base::CopyState::draining ? Mode::draining : Mode::copying;
 }
 
-replica::Copy assigned_copy(const metadata::Topic& topic, base::PartitionIndex index) {
+replica::Copy assigned_copy(const metadata::Image& image, const metadata::Topic& topic,
+                            base::PartitionIndex index) {
     if (!topic.copy) return {};
     const auto& partition = metadata::copied_partition(topic, index);
+    const auto link = image.link(topic.copy->link);
     return {.mode = copy_mode(topic.copy->state),
             .link = topic.copy->link,
             .promotion_epoch = partition.promotion_epoch,
             .reversal_epoch = partition.reversal_epoch,
-            .reversal_offset = partition.reversal_offset};
+            .reversal_offset = partition.reversal_offset,
+            .follows_start = link && config::follows_log_start(link->options)};
 }
 
 }  // namespace
@@ -47,7 +51,7 @@ replica::Assignment assignment(const metadata::Image& image, const config::Confi
                .corrupt = p.corrupt_replicas,
                .recovery_epoch = p.last_recovery.epoch};
     for (const auto& report : p.log_reports) out.row.reported.push_back(report.broker);
-    out.copy = assigned_copy(topic, p.index);
+    out.copy = assigned_copy(image, topic, p.index);
     out.log_reports = metadata::log_reports_served(image);
     out.min_isr = config::min_isr(configs, topic.name, p.max_min_isr());
     const auto know = [&](base::BrokerId id) {

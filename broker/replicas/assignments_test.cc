@@ -81,6 +81,7 @@ TEST_F(AssignmentsTest, APausedCopyIsReadOnlyAndKeepsItsEpochs) {
     EXPECT_EQ(got.link, "old");
     EXPECT_EQ(got.reversal_epoch, 3);
     EXPECT_EQ(got.reversal_offset, 70);
+    EXPECT_TRUE(got.follows_start);
 }
 
 TEST_F(AssignmentsTest, AChangedBrokerConcernsThePartitionsOfWhichItHasAReplica) {

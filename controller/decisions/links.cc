@@ -138,6 +138,14 @@ std::optional<Error> LinkChange::set_options() {
     if (old_ && link_.options == old_->options && link_.state == old_->state) return std::nullopt;
     ++link_.epoch;
     write_link();
+    if (!old_ ||
+        config::follows_log_start(old_->options) == config::follows_log_start(link_.options))
+        return std::nullopt;
+    // Replicas learn of it through a change of their topic.
+    for (const auto& topic : metadata::topics_of(image_, link_))
+        if (metadata::is_read_only_copy(*topic))
+            decision_.records.push_back(
+                metadata::copy_record(topic->id, in_state(*topic->copy, topic->copy->state, now_)));
     return std::nullopt;
 }
 

@@ -88,6 +88,15 @@ TEST_F(LinksTest, CreationChecksNameSourceOptionsAndLevel) {
     EXPECT_EQ(cluster_.image()->links().size(), 1u);
 }
 
+TEST_F(LinksTest, ReplicasLearnThatTheirOwnRetentionApplies) {
+    copy("orders", 1);
+    const int32_t epoch = orders().copy->epoch;
+    alter({.name = "old", .action = Action::alter, .options = {{"follow.log.start", "true"}}});
+    EXPECT_EQ(orders().copy->epoch, epoch);
+    alter({.name = "old", .action = Action::alter, .options = {{"follow.log.start", "false"}}});
+    EXPECT_EQ(orders().copy->epoch, epoch + 1);
+}
+
 TEST_F(LinksTest, TheLatestStartIsStoredAsATime) {
     alter({.name = "old", .action = Action::alter, .options = {{"start", "latest"}}});
     EXPECT_EQ(cluster_.image()->link("old")->options.at("start"), "1000");

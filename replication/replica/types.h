@@ -56,6 +56,7 @@ struct Copy {
     LeaderEpoch promotion_epoch = -1;
     LeaderEpoch reversal_epoch = -1;
     Offset reversal_offset = 0;
+    bool follows_start = false;  // the source's retention replaces its own
 };
 
 /// What one image of the metadata says of a partition. All of it must be from the same image: a
