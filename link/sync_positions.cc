@@ -69,7 +69,7 @@ kafka::OffsetCommitRequest PositionSync::plan(const std::string& group, const Po
         const auto found = home.positions.find(partition);
         const Position* const ours = found == home.positions.end() ? nullptr : &found->second;
         if (home.has_members) {
-            seen.overrides = false;
+            seen.settle();
             const char* const reason = "groups that have members here don't get positions";
             if (ours == nullptr) unsettled[partition.topic].add(reason, group);
             else if (ours->offset < wanted.offset)
@@ -84,8 +84,9 @@ kafka::OffsetCommitRequest PositionSync::plan(const std::string& group, const Po
         const base::Offset offset = std::min(wanted.offset, copy.end);
         bool needed = ours == nullptr || ours->offset < offset;
         if (!needed && ours->offset > wanted.offset) {
-            const bool by_link =
-                !home.had_members && ours->leader_epoch < 0 && source.contains(partition);
+            // An earlier supervisor may have committed it, before a rewind at the source.
+            const bool by_link = !seen.applied && !home.had_members && ours->leader_epoch < 0 &&
+                                 source.contains(partition);
             needed = by_link || seen.overrides;
             if (!needed) remarks.add("groups that have read further here keep their place", group);
         } else if (!needed && ours->offset == offset) {
@@ -96,7 +97,7 @@ kafka::OffsetCommitRequest PositionSync::plan(const std::string& group, const Po
             needed = copy.cut && seen.overrides;
         }
         if (needed) add_to_commit(commit, partition, offset, wanted.metadata);
-        else seen.overrides = false;
+        else seen.settle();
     }
     return commit;
 }
@@ -105,7 +106,7 @@ void PositionSync::on_committed(const kafka::OffsetCommitRequest& commit, base::
     Group& state = groups_[commit.group_id];
     for (const auto& topic : commit.topics)
         for (const auto& partition : topic.partitions)
-            state.seen[{topic.name, partition.partition_index}].overrides = false;
+            state.seen[{topic.name, partition.partition_index}].settle();
     if (state.refreshing) state.refreshed_at = now;
 }
 

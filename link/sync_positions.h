@@ -80,6 +80,13 @@ class PositionSync {
     struct Seen {
         base::Offset offset = -1;
         bool overrides = false;  // until it is applied, it replaces even a higher position here
+        /// The position here has been brought in line with it. A higher one is then not the link's.
+        bool applied = false;
+
+        void settle() {
+            overrides = false;
+            applied = true;
+        }
     };
     struct Group {
         std::map<NamedPartition, Seen> seen;

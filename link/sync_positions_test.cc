@@ -106,6 +106,14 @@ TEST_F(PositionSyncTest, KeepsThePlaceOfAGroupThatHasMovedHere) {
     EXPECT_EQ(sync(), -1);
 }
 
+TEST_F(PositionSyncTest, KeepsThePlaceOfAConsumerWithoutMembershipOrEpoch) {
+    source[partition] = {50};
+    EXPECT_EQ(sync(), 50);
+    home.positions[partition] = {80};
+    EXPECT_EQ(sync(), -1);
+    EXPECT_THAT(remarks.text(), testing::HasSubstr("keep their place"));
+}
+
 TEST_F(PositionSyncTest, OverridesATrialHereOnceTheGroupMovesAtTheSource) {
     source[partition] = {70};
     EXPECT_EQ(sync(), 70);
