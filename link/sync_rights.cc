@@ -1,5 +1,6 @@
 #include "link/sync_rights.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -58,12 +59,16 @@ std::set<rights::ResourceType> types_with_lost_denials(const std::set<rights::Ac
         errors.add(
             "a DENY is invalid here, so new ALLOWs for its type of resource are withheld (correct "
             "it at the source, or set sync.acls=false)",
-            rights::to_string(acl.pattern) + " " + rights::entry_string(acl));
+            acl_text(acl));
     }
     return types;
 }
 
 }  // namespace
+
+std::string acl_text(const rights::Acl& acl) {
+    return rights::to_string(acl.pattern) + " " + rights::entry_string(acl);
+}
 
 std::string entity_text(const std::vector<kafka::QuotaEntityPart>& parts) {
     std::string text;
@@ -112,6 +117,18 @@ SyncRequests acl_changes(const metadata::Image& image, const metadata::Link& lin
     add_in_batches(std::move(removed.allowing), &kafka::SyncLinkRequest::removed_acls, requests);
     add_in_batches(std::move(removed.denying), &kafka::SyncLinkRequest::removed_acls, requests);
     return requests;
+}
+
+void note_leftover_acls(const metadata::Image& image, const metadata::Link& link,
+                        const std::set<rights::Acl>& source, Notes& to) {
+    const auto is_reversed = [](const auto& topic) {
+        return metadata::copied_partition(*topic, 0).reversal_epoch >= 0;
+    };
+    if (std::ranges::none_of(metadata::topics_of(image, link), is_reversed)) return;
+    for (const rights::Acl& acl : image.acls()->matching({}))
+        if (!source.contains(acl) && !link.rights->acls.contains(acl))
+            to.add("only this cluster has these; remove those that were revoked at the source",
+                   acl.principal + " on " + acl.pattern.name);
 }
 
 SyncRequests quota_changes(

@@ -29,6 +29,12 @@ std::vector<kafka::SyncLinkRequest> quota_changes(
 kafka::SyncLinkRequest applied_rights(const metadata::Image&, const metadata::Link&,
                                       kafka::SyncLinkRequest);
 
+/// After a reversal, names this cluster's own ACLs that the source lacks. They may have been
+/// revoked there during the outage, and switching back would restore them.
+void note_leftover_acls(const metadata::Image&, const metadata::Link&,
+                        const std::set<rights::Acl>& source, Notes& to);
+
+std::string acl_text(const rights::Acl&);
 /// "user=ann client-id=<default>"
 std::string entity_text(const std::vector<kafka::QuotaEntityPart>&);
 

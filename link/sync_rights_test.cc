@@ -101,6 +101,19 @@ TEST_F(RightsSyncTest, OnlyChangesThatTheMetadataHasCountAsApplied) {
               std::vector{stored});
 }
 
+TEST_F(RightsSyncTest, AfterAReversalNamesTheAclsThatOnlyThisClusterHas) {
+    store(acl("both"), false);
+    store(acl("revoked"), false);
+    const base::TopicId topic = add_copy("orders", 1);
+    Notes notes;
+    note_leftover_acls(image(), link(), {acl("both")}, notes);
+    EXPECT_TRUE(notes.empty());
+    cluster.replay(
+        {metadata::copied_partition_record(topic, 0, {.reversal_epoch = 1, .reversal_offset = 0})});
+    note_leftover_acls(image(), link(), {acl("both")}, notes);
+    EXPECT_THAT(notes.text(), testing::EndsWith(": User:revoked on orders"));
+}
+
 TEST_F(RightsSyncTest, ChangesAndRemovesOnlyTheQuotasThatTheLinkCreated) {
     store({.user = "ours"}, 1, false);
     store({.user = "changed"}, 1, true);

@@ -158,6 +158,7 @@ struct LinkReverse : LinkCommand {
                        std::to_string(cut.offsets.start),
                        std::to_string(cut.offsets.end - cut.offsets.start)});
         table.print();
+        print_note("records written since this count are set aside too");
         print_note("to read them, run on a broker's machine: moldau partition set-aside list");
     }
 };

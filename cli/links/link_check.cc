@@ -82,6 +82,16 @@ class LinkChecker {
         add_for(topics_where([](const auto& topic) { return topic.old_format; }), blocker,
                 "these topics have records in message format 0 or 1, which can't be copied",
                 "Begin after them with --from, or wait until retention has deleted them.");
+        // The estimate is rough, and a restart must not stop the copy either.
+        constexpr int64_t min_margin_ms = 600'000;
+        const int64_t safe_ms = std::max(min_margin_ms, 2 * out_.duration_ms.value_or(0));
+        add_for(topics_where([safe_ms](const auto& topic) {
+                    return topic.delete_retention_ms.value_or(safe_ms) < safe_ms;
+                }),
+                warning,
+                "these compacted topics stop if their copy lags by more than their short "
+                "delete.retention.ms",
+                "Raise it at the source until the cut-over.");
     }
 
     void check_topic_options() {
@@ -103,6 +113,8 @@ class LinkChecker {
     }
 
     void check_groups() {
+        add_for(source_.hidden_groups, warning, "this user may not describe all groups that match",
+                "Their offsets would not be copied. Grant Describe on them, or narrow --group.");
         std::map<std::string, Names> by_type;
         for (const ListedGroup& group : source_.groups)
             by_type[group.group_type].push_back(group.group_id);

@@ -7,6 +7,7 @@
 #include "base/contains.h"
 #include "io/shard.h"
 #include "kafka_client/settings.h"
+#include "link/group_probe.h"
 
 namespace cli {
 namespace {
@@ -120,6 +121,14 @@ base::Result<KafkaClient> connect_to_source(const std::string& bootstrap,
     auto client = KafkaClient::connect(bootstrap, settings.access, deadline);
     if (!client.ok()) return source_failure(client.status());
     return client;
+}
+
+base::Result<std::vector<std::string>> hidden_group_patterns(KafkaClient& source,
+                                                             const config::LinkSettings& settings) {
+    if (!settings.sync_groups) return std::vector<std::string>();
+    ASSIGN_OR_RETURN(const auto response, source.call<kafka::DescribeGroupsResponse>(
+                                              links::group_probe(settings.groups)));
+    return links::denied_patterns(settings.groups, response);
 }
 
 base::Status source_failure(const base::Status& status) {

@@ -36,6 +36,9 @@ base::Result<ClientProperties> read_source_config(const std::string& file, base:
 /// Connects from this machine, not through the brokers.
 base::Result<KafkaClient> connect_to_source(const std::string& bootstrap,
                                             const std::string& config_file, Deadline);
+/// The link's patterns of groups that this user may not describe in full.
+base::Result<std::vector<std::string>> hidden_group_patterns(KafkaClient& source,
+                                                             const config::LinkSettings&);
 /// Marks a failure as the source's, and adapts its remedy.
 base::Status source_failure(const base::Status&);
 

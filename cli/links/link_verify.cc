@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <set>
 #include <thread>
 
 #include "cli/cluster/describe.h"
@@ -151,7 +150,8 @@ class LinkVerifier {
             OffsetRange copied = here.resolved.at(partition).range;
             if (cut_over && p.copied_end >= 0) copied.end = p.copied_end;
             const OffsetRange original = there.resolved.at(partition).range;
-            copies_[partition] = {copied.end, cut_over};
+            copies_[partition] = {copied, original.start, topic.state};
+            is_reversed_ = is_reversed_ || p.reversal_offset >= 0;
             compare_ranges(topic, p, original, copied);
             RETURN_IF_ERROR(compare_records(
                 partition,
@@ -234,6 +234,9 @@ class LinkVerifier {
             return;
         }
         std::ranges::move(result->differences, std::back_inserter(out_.differences));
+        // A reversed link's source began with our rights, so it has since removed these.
+        std::ranges::move(result->only_here,
+                          std::back_inserter(is_reversed_ ? out_.differences : out_.notes));
         std::ranges::move(result->notes, std::back_inserter(out_.notes));
     }
 
@@ -248,9 +251,10 @@ class LinkVerifier {
             if (!offsets.empty()) pending.emplace_back(group, std::move(offsets));
         }
         out_.groups = std::ssize(pending);
-        ASSIGN_OR_RETURN(const auto ours, at_copy([&] { return list_groups(copy_); }));
-        for (const ListedGroup& group : ours)
-            if (!group.protocol_type.empty()) joined_here_.insert(group.group_id);
+        ASSIGN_OR_RETURN(const auto hidden,
+                         at_source([&] { return hidden_group_patterns(source_, settings_); }));
+        for (const std::string& pattern : hidden)
+            out_.notes.push_back("this user may not describe all groups that match " + pattern);
         const Deadline end = end_of_grace(settings_.sync_groups_interval_ms);
         for (const auto& [group, offsets] : pending) {
             ASSIGN_OR_RETURN(std::string difference, group_difference(group, offsets));
@@ -276,10 +280,15 @@ class LinkVerifier {
             if (found == here.end())
                 return fmt::format("offset {} of {} is missing here", now,
                                    partition_text(partition));
-            const bool ahead = found->second > std::max(before, now) && !copied.cut_over;
+            const bool cut_over = base::is_cut_over(copied.state);
+            if (!cut_over && std::max(found->second, copied.source_start) < copied.range.start)
+                return fmt::format(
+                    "it has yet to read {} from offset {}, and the copy starts at {}",
+                    partition_text(partition), found->second, copied.range.start);
+            const bool ahead = found->second > std::max(before, now) && !cut_over;
             has_moved = has_moved || ahead;
-            if (found->second < std::min({before, now, copied.end}) ||
-                (ahead && !joined_here_.contains(group.group_id)))
+            if (found->second < std::min({before, now, copied.range.end}) ||
+                (ahead && !base::is_fetching(copied.state)))
                 return fmt::format("its offset in {} is {} at the source, and {} here",
                                    partition_text(partition), now, found->second);
         }
@@ -289,8 +298,9 @@ class LinkVerifier {
     }
 
     struct Copied {
-        base::Offset end = 0;
-        bool cut_over = false;
+        OffsetRange range;
+        base::Offset source_start = 0;
+        base::CopyState state = base::CopyState::copying;
     };
 
     KafkaClient& source_;
@@ -300,7 +310,7 @@ class LinkVerifier {
     const VerifyOptions& options_;
     std::map<std::string, int64_t> source_partitions_;  // by topic
     std::map<TopicPartition, Copied> copies_;
-    std::set<std::string> joined_here_;  // groups that may have had members in this cluster
+    bool is_reversed_ = false;
     Progress progress_;
     LinkVerification out_;
 };

@@ -183,6 +183,17 @@ TEST(LinkCheck, BlocksOnANameThatCollidesHere) {
     EXPECT_EQ(check_link(source, TargetSurvey{.topics = {"a_b"}}, settings_for({})).blockers(), 1);
 }
 
+TEST(LinkCheck, WarnsOfHiddenGroupsAndShortLivedTombstones) {
+    const SourceSurvey source{.topics = {{.name = "brief", .delete_retention_ms = 100},
+                                         {.name = "usual", .delete_retention_ms = 86'400'000}},
+                              .hidden_groups = {"shop-*"},
+                              .broker_options = std::vector<Config>()};
+    const LinkCheck check = check_link(source, std::nullopt, settings_for({}));
+    ASSERT_EQ(check.findings.size(), 2U);
+    EXPECT_TRUE(check.findings[0].text.ends_with(": brief"));
+    EXPECT_TRUE(check.findings[1].text.ends_with(": shop-*"));
+}
+
 TEST(LinkCheck, WarnsOfFeaturesThatMoldauLacks) {
     const SourceSurvey source{
         .topics = {{.name = "orders",
@@ -209,13 +220,16 @@ TEST(LinkVerify, OnlyRightsThatThisClusterLacksAreDifferences) {
     const RightsComparison acls = compare_rights(source, std::vector{acl("bob"), acl("eve")});
     ASSERT_EQ(acls.differences.size(), 1U);
     EXPECT_NE(acls.differences.front().find("User:ann"), std::string::npos);
-    EXPECT_EQ(acls.notes, std::vector<std::string>{"the source lacks 1 ACL of this cluster"});
+    ASSERT_EQ(acls.only_here.size(), 1U);
+    EXPECT_NE(acls.only_here.front().find("User:eve"), std::string::npos);
     EXPECT_EQ(compare_rights(source, ClusterAcls()).notes.size(), 1U);
 
     const ClusterQuotas theirs{{"a", 1}, {"b", 2}, {"c", 3}}, ours{{"a", 1}, {"b", 5}, {"d", 4}};
     EXPECT_EQ(compare_rights(theirs, ours).differences,
               (std::vector<std::string>{"quota b: it is 2 at the source, and 5 here",
                                         "quota c: it is 3 at the source, and missing here"}));
+    EXPECT_EQ(compare_rights(theirs, ours).only_here,
+              std::vector<std::string>{"quota d: only this cluster has it"});
 }
 
 }  // namespace

@@ -37,20 +37,19 @@ base::Result<ClusterQuotas> read_all_quotas(KafkaClient& client) {
 
 RightsComparison compare_rights(const ClusterAcls& source, const ClusterAcls& here) {
     RightsComparison out;
-    if (!source || source->empty()) return out;
+    if (!source) return out;
     if (!here) {
-        out.notes.push_back("the source has " + counted(std::ssize(*source), "ACL") +
-                            ", and this cluster has no authorizer");
+        if (!source->empty())
+            out.notes.push_back("the source has " + counted(std::ssize(*source), "ACL") +
+                                ", and this cluster has no authorizer");
         return out;
     }
     for (const rights::Acl& acl : *source)
         if (!std::ranges::binary_search(*here, acl))
-            out.differences.push_back("ACL " + rights::to_string(acl.pattern) + " " +
-                                      rights::entry_string(acl) + ": it is missing here");
-    const int64_t own = std::ranges::count_if(
-        *here, [&](const rights::Acl& acl) { return !std::ranges::binary_search(*source, acl); });
-    if (own > 0)
-        out.notes.push_back("the source lacks " + counted(own, "ACL") + " of this cluster");
+            out.differences.push_back("ACL " + links::acl_text(acl) + ": it is missing here");
+    for (const rights::Acl& acl : *here)
+        if (!std::ranges::binary_search(*source, acl))
+            out.only_here.push_back("ACL " + links::acl_text(acl) + ": only this cluster has it");
     return out;
 }
 
@@ -63,6 +62,9 @@ RightsComparison compare_rights(const ClusterQuotas& source, const ClusterQuotas
             fmt::format("quota {}: it is {:.15g} at the source, and {} here", name, value,
                         ours == here.end() ? "missing" : fmt::format("{:.15g}", ours->second)));
     }
+    for (const auto& [name, value] : here)
+        if (!source.contains(name))
+            out.only_here.push_back("quota " + name + ": only this cluster has it");
     return out;
 }
 

@@ -21,9 +21,9 @@ base::Result<ClusterQuotas> read_all_quotas(KafkaClient&);
 
 struct RightsComparison {
     std::vector<std::string> differences;
+    std::vector<std::string> only_here;
     std::vector<std::string> notes;
 };
-/// Those that only this cluster has are no difference: it may have its own.
 RightsComparison compare_rights(const ClusterAcls& source, const ClusterAcls& here);
 RightsComparison compare_rights(const ClusterQuotas& source, const ClusterQuotas& here);
 

@@ -29,6 +29,17 @@ std::string without_remedy(const base::Status& status) {
     return text.substr(0, text.find('\n'));
 }
 
+/// Nullopt unless the topic is compacted.
+std::optional<int64_t> delete_retention_of(const std::vector<Config>& options) {
+    const auto policy = std::ranges::find(options, "cleanup.policy", &Config::name);
+    const auto retention = std::ranges::find(options, "delete.retention.ms", &Config::name);
+    int64_t ms = 0;
+    if (policy == options.end() || policy->value.find("compact") == std::string::npos ||
+        retention == options.end() || !absl::SimpleAtoi(retention->value, &ms))
+        return std::nullopt;
+    return ms;
+}
+
 class SourceSurveyor {
   public:
     SourceSurveyor(KafkaClient& source, const config::LinkSettings& settings, const Common& common)
@@ -50,6 +61,8 @@ class SourceSurveyor {
         std::erase_if(out_.groups, [&](const ListedGroup& group) {
             return !settings_.groups.matches(group.group_id);
         });
+        ASSIGN_OR_RETURN(out_.hidden_groups,
+                         query([&] { return hidden_group_patterns(source_, settings_); }));
         if (auto options = query([&] { return options_of_a_broker(source_, metadata); });
             options.ok()) {
             std::erase_if(*options, [](const Config& option) { return option.is_default; });
@@ -88,6 +101,7 @@ class SourceSurveyor {
         ASSIGN_OR_RETURN(Connection* const broker, source_.any());
         ASSIGN_OR_RETURN(out.options, describe_configs(*broker, ConfigOf::topic, {out.name},
                                                        std::nullopt, source_.deadline()));
+        out.delete_retention_ms = delete_retention_of(out.options);
         std::erase_if(out.options, [](const Config& option) { return option.source != "topic"; });
         ASSIGN_OR_RETURN(const auto partitions, select_partitions({topic}));
         ASSIGN_OR_RETURN(const auto listing, list_available_offsets(source_, {partitions}));

@@ -16,17 +16,19 @@ struct SourceSurvey {
     struct Topic {
         std::string name;
         int64_t partitions = 0;
-        int64_t records = 0;             // offsets
-        std::optional<int64_t> bytes{};  // on the leaders
-        std::vector<Config> options{};   // those that are set for the topic itself
-        std::string error{};             // why a link can't read it
-        bool old_format = false;         // its oldest batch has message format 0 or 1
+        int64_t records = 0;                           // offsets
+        std::optional<int64_t> bytes{};                // on the leaders
+        std::vector<Config> options{};                 // those that are set for the topic itself
+        std::string error{};                           // why a link can't read it
+        bool old_format = false;                       // its oldest batch has message format 0 or 1
+        std::optional<int64_t> delete_retention_ms{};  // if it is compacted
     };
 
     std::string cluster_id;
     int64_t brokers = 0;
-    std::vector<Topic> topics;        // only those that the link would copy
-    std::vector<ListedGroup> groups;  // that match the link's patterns, of any type
+    std::vector<Topic> topics;               // only those that the link would copy
+    std::vector<ListedGroup> groups;         // that match the link's patterns, of any type
+    std::vector<std::string> hidden_groups;  // patterns that the user may not describe
     std::optional<std::vector<Config>> broker_options;  // of one broker, without defaults
     std::optional<int64_t> acls, scram_users;
     std::optional<int64_t> bytes_per_second;  // of a short read by this process

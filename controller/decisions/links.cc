@@ -200,7 +200,8 @@ std::optional<Error> LinkChange::reverse_topic(const kafka::AlterLinkRequest::Re
     if (metadata::belongs_to(*topic, link_) && metadata::is_read_only_copy(*topic))
         return std::nullopt;
     if (const auto why = why_irreversible(*topic, reversal))
-        return not_in_this_state("can't reverse topic " + topic->name + ": " + *why);
+        return not_in_this_state("can't reverse topic " + topic->name + ": " + *why +
+                                 " (to leave it out: --exclude-topic)");
     write(*topic, {.link = link_.name,
                    .link_id = link_.id,
                    .source_topic_id = reversal.source_topic_id,
@@ -286,9 +287,10 @@ void LinkChange::resume(const metadata::Topic& topic) {
 
 std::optional<Error> LinkChange::promote(const metadata::Topic& topic) {
     if (const auto index = failed_partition(topic))
-        return not_in_this_state(topic.name + "-" + std::to_string(*index) + " has failed (" +
-                                 metadata::copied_partition(topic, *index).failure.message +
-                                 "): resume it, or keep what is here with `moldau link failover`");
+        return not_in_this_state(
+            topic.name + "-" + std::to_string(*index) + " has failed (" +
+            metadata::copied_partition(topic, *index).failure.message +
+            "): `moldau link status` shows why; to keep what is here, use `moldau link failover`");
     if (topic.copy->state == CopyState::paused)
         return not_in_this_state("topic " + topic.name + " is paused: resume it first");
     if (topic.copy->state == CopyState::draining) return std::nullopt;

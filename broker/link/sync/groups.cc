@@ -8,6 +8,7 @@
 #include "broker/link/sync/group_calls.h"
 #include "broker/requests/resolve.h"
 #include "kafka/messages/find_coordinator.h"
+#include "link/group_probe.h"
 #include "link/sync_topics.h"
 #include "metadata/internal_topics.h"
 
@@ -137,8 +138,23 @@ void GroupSync::read_source(const RoundPtr& round, const kafka::MetadataResponse
             selected[{listed.coordinator, listed.is_share_group()}].push_back(group);
         }
         fetch_positions(context_.to_source(), selected, round->draining, round->source_positions,
-                        [this, round] { read_ends(round); });
+                        [this, round] { probe_rights(round); });
     });
+}
+
+void GroupSync::probe_rights(const RoundPtr& round) {
+    using Response = kafka::DescribeGroupsResponse;
+    // Not in every round, as the source logs each denial.
+    if (context_.shard().now() < next_probe_at_) return read_ends(round);
+    next_probe_at_ = context_.shard().now() + context_.settings().sync_interval_ms;
+    context_.source().call<Response>(
+        kafka_client::any_broker, links::group_probe(context_.settings().groups),
+        [this, round](const base::Result<kafka_client::Reply<Response>>& reply) {
+            if (reply.ok())
+                denied_patterns_ =
+                    links::denied_patterns(context_.settings().groups, reply->response);
+            read_ends(round);
+        });
 }
 
 void GroupSync::read_ends(const RoundPtr& round) {
@@ -264,6 +280,11 @@ void GroupSync::finish(Round& round) {
     if (succeeded) {
         positions_.retain(round.groups);
         for (const auto& [topic, notes] : round.outcome.unsettled) round.remarks.add(notes);
+        for (const std::string& pattern : denied_patterns_)
+            round.remarks.add(
+                "groups may be missing, as the link lacks the right Describe on the source's "
+                "groups",
+                pattern);
         context_.report().succeeded("groups", round.groups.size(), round.remarks);
     } else {
         context_.report().failed("groups", errors);

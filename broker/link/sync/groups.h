@@ -1,6 +1,7 @@
 #pragma once
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "broker/link/sync/context.h"
 #include "broker/link/sync/task.h"
@@ -28,6 +29,7 @@ class GroupSync {
     // The steps of a round, in order.
     void select_copies(Round&, const kafka::MetadataResponse& source);
     void read_source(const RoundPtr&, const kafka::MetadataResponse& source);
+    void probe_rights(const RoundPtr&);
     void read_ends(const RoundPtr&);
     void read_home(const RoundPtr&);
     void read_home_groups(const RoundPtr&);
@@ -38,6 +40,8 @@ class GroupSync {
     SyncContext& context_;
     links::PositionSync positions_;
     links::SyncedPositions outcome_;
+    base::InstantMs next_probe_at_ = 0;
+    std::vector<std::string> denied_patterns_;  // by the last probe
 };
 
 }  // namespace broker::linking

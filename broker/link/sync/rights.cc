@@ -122,6 +122,7 @@ void apply_acls(const RightsRoundPtr& round) {
     SyncContext& context = round->context;
     if (!round->acls.empty() && !context.broker_settings().authorizer)
         round->notes.add("they have no effect until this cluster has an authorizer");
+    links::note_leftover_acls(context.image(), context.link(), round->acls, round->notes);
     apply_rights(round,
                  links::acl_changes(context.image(), context.link(), round->acls, round->errors),
                  round->acls.size());
