@@ -7,7 +7,14 @@ from confluent_kafka import Producer
 from tests.harness.command import ERROR, UNMET
 from tests.harness.local import Cluster
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support.link import NO_TRANSACTION_TIMEOUT, commit, create_link, wait_for_end, wait_for_note, wait_for_position
+from tests.support.link import (
+    NO_TRANSACTION_TIMEOUT,
+    commit,
+    create_link,
+    wait_for_end,
+    wait_for_note,
+    wait_for_position,
+)
 
 
 def test_a_copy_has_no_hanging_transaction_and_names_its_link(source: Cluster, destination: Cluster) -> None:

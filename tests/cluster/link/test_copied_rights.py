@@ -5,7 +5,7 @@ import pathlib
 from tests.harness.command import UNMET
 from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
-from tests.support.link import QUICK, create_link, properties_of, wait_for_end, wait_for_note, running_moldau
+from tests.support.link import QUICK, create_link, properties_of, running_moldau, wait_for_end, wait_for_note
 
 
 def changes_by_link(cluster: Cluster) -> list[tuple[str, str]]:
