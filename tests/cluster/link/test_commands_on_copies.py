@@ -26,7 +26,7 @@ def test_a_copy_has_no_hanging_transaction_and_names_its_link(source: Cluster, d
     assert producer.flush(TIMEOUT_SECONDS) == 0
     create_link(destination, "standby", source.address(), "open")
     wait_for_end(destination, "open", 1)
-    assert destination("transaction", "list", "--hanging", "--open-for", 0, "-o", "json").json == []
+    assert destination("transaction", "list", "--hanging", "--open-for", 0.001, "-o", "json").json == []
     assert "link 'standby'" in destination("topic", "trim", "open", "--to", 0, "--yes", code=ERROR).err
     producer.abort_transaction(TIMEOUT_SECONDS)
 
