@@ -337,7 +337,7 @@ TEST_F(LinkCompactedCopy, AnEmptyLogHasNothingToDelete) {
 
 TEST_F(LinkCompactedCopy, StopsAtARemovedTail) {
     begin_compacted();
-    for (int i = 0; i < 4; ++i, now_ += 500) no_records(20);
+    for (int i = 0; i < 3; ++i, now_ += 500) no_records(20);
     EXPECT_EQ(failure().reason, CopyFailure::records_missed);
     EXPECT_EQ(log_.end(), 10);
 }

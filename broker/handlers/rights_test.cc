@@ -299,6 +299,10 @@ std::vector<Row> rows() {
         row(unregister_broker, 0, nothing, {cluster(Op::alter)}),
         row(add_raft_voter, 0, nothing, {cluster(Op::alter)}),
         row(remove_raft_voter, 0, nothing, {cluster(Op::alter)}),
+        row(alter_link, 0,
+            [](auto& r, auto&) { r.action = kafka::AlterLinkRequest::Action::pause; },
+            {cluster(Op::alter)}),
+        row(describe_links, 0, nothing, {cluster(Op::describe)}),
 
         row(describe_acls, 3, nothing, {cluster(Op::describe)}),
         row(create_acls, 3, [](auto& r, auto&) { r.creations.resize(1); }, {cluster(Op::alter)}),

@@ -82,10 +82,11 @@ base::Result<Left> cut_over_progress(const DescribedLink& link, bool whole_link)
     const auto given_up = [&](const std::string& reason) {
         return with_exit_code(
             Exit::unmet,
-            base::precondition("not promoted: " + (reason.empty() ? "it was cancelled" : reason) +
-                               "\nCopying continues. Stop the source's producers, and try again. "
-                               "If the source is gone: moldau link failover " +
-                               link.name));
+            base::precondition(
+                "not promoted: " + (reason.empty() ? "it was cancelled" : reason) +
+                "\nCopying continues. Try again once that is resolved and the source's programs "
+                "have stopped. If the source is gone: moldau link failover " +
+                link.name));
     };
     if (whole_link &&
         (link.state == base::LinkState::active || link.state == base::LinkState::paused))

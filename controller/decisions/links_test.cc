@@ -245,7 +245,8 @@ TEST_F(LinksTest, TheLevelStaysWhileATopicWasCopied) {
     act(Action::failover);
     report(0, {.kind = Kind::stopped, .offset = 0});
     EXPECT_EQ(act(Action::remove), Code::none);
-    for (const auto& [id, broker] : metadata::Image(*cluster_.image()).brokers()) {
+    const metadata::Image before = *cluster_.image();
+    for (const auto& [id, broker] : before.brokers()) {
         metadata::Broker upgraded = *broker;
         upgraded.features = metadata::supported_features();
         cluster_.replay({metadata::broker_record(upgraded)});
