@@ -4,6 +4,7 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <vector>
 
 #include "cli/cluster/user_dump.h"
 #include "cli/cluster/users.h"
@@ -16,7 +17,7 @@ namespace {
 base::Result<StoredCredentials> read_user_dump(std::istream& in) {
     constexpr size_t max_line_bytes = size_t{16} << 20;
     UserDump dump;
-    std::string buffer(max_line_bytes, '\0');
+    std::vector<char> buffer(max_line_bytes);
     while (in.getline(buffer.data(), static_cast<std::streamsize>(buffer.size())))
         RETURN_IF_ERROR(dump.add_line(buffer.data()));
     if (!in.eof()) return base::invalid("it can't be read, or has a line longer than 16 MiB");
