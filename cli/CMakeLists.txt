@@ -62,6 +62,7 @@ moldau_library(cli
         links/link_view.cc links/link_wait.cc links/log_cursor.cc links/rights_verify.cc links/source_survey.cc
         help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
         local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
+        local/discovery.cc local/port_claim.cc local/properties.cc commands/local_logs.cc
         node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc
         node/image_users.cc node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc partitions/reassign.cc

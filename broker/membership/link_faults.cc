@@ -2,6 +2,9 @@
 
 #include <sstream>
 
+#include <unistd.h>
+#include <cstdio>
+#include <fstream>
 #include "base/file.h"
 #include "spdlog/spdlog.h"
 
@@ -27,7 +30,10 @@ base::Result<std::unique_ptr<LinkFaults>> LinkFaults::start(
     std::unique_ptr<LinkFaults> out(new LinkFaults(file, self, std::move(cut)));
     ASSIGN_OR_RETURN(out->watch_,
                      io::FileWatch::start(shard, file, [faults = out.get()] { faults->look(); }));
-    shard.run([faults = out.get()] { faults->look(); });
+    shard.run([faults = out.get()] {
+        faults->write_receipt();
+        faults->look();
+    });
     return out;
 }
 
@@ -39,6 +45,16 @@ void LinkFaults::look() {
     cut_(cut);
     spdlog::warn("simulated network partition from {} nodes (local.faults.file={})", cut.size(),
                  file_);
+    write_receipt();
+}
+
+void LinkFaults::write_receipt() const {
+    const std::string path = receipt_path(file_, self_), temporary = path + ".new";
+    std::ofstream out(temporary);
+    out << getpid() << '\n' << seen_;
+    out.close();
+    if (!out || std::rename(temporary.c_str(), path.c_str()) != 0)
+        spdlog::warn("can't write {}, which `moldau local cut` waits for", path);
 }
 
 }  // namespace broker

@@ -15,6 +15,11 @@ namespace broker {
 /// each other. Tells from which nodes this one is cut off, at the start and whenever it changes.
 class LinkFaults {
   public:
+    /// Where a node confirms the faults that it has applied: its pid on a line, then their text.
+    static std::string receipt_path(const std::string& file, int32_t node) {
+        return file + ".applied-" + std::to_string(node);
+    }
+
     /// `cut` runs on the shard, as long as this lives; it is destroyed there too. Fails as
     /// io::FileWatch.
     static base::Result<std::unique_ptr<LinkFaults>> start(
@@ -25,6 +30,7 @@ class LinkFaults {
     LinkFaults(std::string file, int32_t self, std::function<void(const std::set<int32_t>&)> cut)
         : file_(std::move(file)), self_(self), cut_(std::move(cut)) {}
     void look();
+    void write_receipt() const;
 
     const std::string file_;
     const int32_t self_;

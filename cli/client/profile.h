@@ -51,12 +51,15 @@ struct ConnectionFlags {
     bool explicit_only = false;
     /// --registry or its variable names a schema registry, which would get the profile's password.
     bool names_registry = false;
+    /// --self: the node's configuration has the address.
+    bool own_node = false;
 };
 
 struct ClusterTarget {
     std::string bootstrap;       // empty: the default
     std::string command_config;  // empty: none
     std::string profile;         // empty: none is used
+    bool is_local = false;       // the cluster in the working directory
 };
 
 /// Chooses the cluster from the flags, the environment and the profiles. An implicit profile is

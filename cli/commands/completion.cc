@@ -13,6 +13,7 @@
 #include "cli/cluster/groups.h"
 #include "cli/commands/shell.h"
 #include "cli/links/link_requests.h"
+#include "cli/local/discovery.h"
 #include "cli/schemas/registry_client.h"
 #include "cli/terminal/output.h"
 #include "config/broker_options.h"
@@ -44,9 +45,9 @@ base::Result<Common> cluster_for_completion(const help::Completion& line, bool n
     if (line.command->option("--profile") == nullptr) return base::not_found("it uses no cluster");
     ASSIGN_OR_RETURN(
         const ClusterTarget target,
-        choose_target({given_value(line, "--bootstrap"), given_value(line, "--command-config"),
-                       given_value(line, "--profile"),
-                       line.command->path.starts_with("moldau lab "), names_registry}));
+        local::find_target({given_value(line, "--bootstrap"), given_value(line, "--command-config"),
+                            given_value(line, "--profile"),
+                            line.command->path.starts_with("moldau lab "), names_registry}));
     Common common;
     if (!target.bootstrap.empty()) common.bootstrap = target.bootstrap;
     common.command_config = target.command_config;

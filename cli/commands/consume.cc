@@ -11,6 +11,7 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/record_text.h"
+#include "cli/terminal/shell_quote.h"
 #include "cli/terminal/signals.h"
 #include "io/shard.h"
 
@@ -71,7 +72,8 @@ base::Result<ReadRange> Consume::parse_range() const {
     if (range.from.kind != Position::Kind::beginning && range.from.kind != Position::Kind::end)
         return base::invalid(
             "a consumer group resumes at its committed offsets\nTo reset them: moldau group seek " +
-            group + " " + (topics_are_patterns ? "TOPIC" : topics.front()) + " --to " + from);
+            shell_quoted(group) + " " + (topics_are_patterns ? "TOPIC" : topics.front()) +
+            " --to " + shell_quoted(from));
     return range;
 }
 
@@ -137,8 +139,9 @@ base::Status Consume::read_shared(const std::string& name) {
     if (name.empty()) return base::invalid("--share needs the name of a group");
     if (!from.empty())
         return base::invalid(
-            "a share group resumes at its start offsets\nTo set them: moldau group seek " + name +
-            " " + (topics_are_patterns ? "TOPIC" : topics.front()) + " --share --to " + from);
+            "a share group resumes at its start offsets\nTo set them: moldau group seek " +
+            shell_quoted(name) + " " + (topics_are_patterns ? "TOPIC" : topics.front()) +
+            " --share --to " + shell_quoted(from));
     ASSIGN_OR_RETURN(RecordFilter compiled, RecordFilter::compile(filter));
     if (compiled.has_conditions())
         return base::invalid(

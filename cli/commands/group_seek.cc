@@ -5,6 +5,7 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
+#include "cli/terminal/shell_quote.h"
 #include "io/shard.h"
 
 namespace cli {
@@ -43,8 +44,8 @@ base::Status GroupSeek::run() {
     ASSIGN_OR_RETURN(const Position position, Position::parse(change.to, io::wall_clock()));
     if (topics.empty() && (position.kind == Position::Kind::offset || !change.partitions.empty()))
         return base::invalid(
-            "an offset or a partition belongs to a topic\nName it: moldau group seek " + group +
-            " TOPIC --to " + change.to);
+            "an offset or a partition belongs to a topic\nName it: moldau group seek " +
+            shell_quoted(group) + " TOPIC --to " + shell_quoted(change.to));
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
     ASSIGN_OR_RETURN(const bool exists, check_group(client));
     TopicOffsets commits;
@@ -105,7 +106,7 @@ base::Result<std::vector<Topic>> GroupSeek::selected_topics(KafkaClient& client,
     if (found.empty())
         return base::not_found("group '" + group +
                                "' has no committed offsets\nName a topic: moldau group seek " +
-                               group + " TOPIC --to " + change.to);
+                               shell_quoted(group) + " TOPIC --to " + shell_quoted(change.to));
     return found;
 }
 

@@ -5,10 +5,13 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "cli/local/faults.h"
 #include "cli/local/foreground.h"
 #include "cli/local/port.h"
+#include "cli/local/port_claim.h"
 #include "cli/local/security.h"
 #include "cli/terminal/output.h"
+#include "spdlog/fmt/fmt.h"
 
 namespace cli {
 namespace {
@@ -25,8 +28,8 @@ constexpr int32_t default_brokers = 3;
 base::Result<Process> running(const BrokerFolder& folder) {
     if (const auto process = folder.process()) return *process;
     const std::string id = std::to_string(folder.id());
-    return base::precondition("broker " + id + " does not run\nTo start it: moldau local start " +
-                              id);
+    return base::precondition("broker " + id + " does not run\nTo start it: moldau " +
+                              local::local_command("start " + id, folder.cluster_path()));
 }
 
 std::string killed_text(const std::vector<int32_t>& killed) {
@@ -57,17 +60,18 @@ struct BringUp {
         ASSIGN_OR_RETURN(const local::Started started,
                          local::start_broker(member, local::voters(all), false));
         const size_t majority = controllers / 2 + 1;
-        if (running < majority) {
-            std::printf("broker %d started (process %d); it serves once %zu of the %zu run\n",
-                        member.folder.id(), started.process.pid, majority, controllers);
-            return base::ok();
-        }
+        if (running < majority)
+            return print_local_result(
+                directory, common.format,
+                fmt::format("broker {} started (process {}); it serves once {} of the {} run",
+                            member.folder.id(), started.process.pid, majority, controllers));
         base::Function<bool()> never = [] { return false; };
         RETURN_IF_ERROR(
             local::wait_until_ready({started}, {member.folder.id()}, common.deadline(), never));
-        std::printf("broker %d %s on localhost:%u (process %d)\n", member.folder.id(), told.c_str(),
-                    member.settings.port, started.process.pid);
-        return base::ok();
+        return print_local_result(
+            directory, common.format,
+            fmt::format("broker {} {} on localhost:{} (process {})", member.folder.id(), told,
+                        member.settings.port, started.process.pid));
     }
 };
 
@@ -92,16 +96,20 @@ struct Start {
     base::Result<LaunchSettings> settings_of(const BrokerFolder& folder) const {
         const auto last = folder.settings();
         LaunchSettings out = last.ok() ? *last : LaunchSettings{};
-        if (!last.ok() || port) {
-            const uint16_t first = port.value_or(first_port);
-            if (first > UINT16_MAX - folder.id())
-                return base::invalid("--port " + std::to_string(first) + " is too high");
-            out.port = static_cast<uint16_t>(first + folder.id());
-        }
+        const int first = port.value_or(0) != 0 ? *port : last.ok() ? 0 : implied_first_port();
+        if (first > UINT16_MAX - folder.id())
+            return base::invalid("--port " + std::to_string(first) + " is too high");
+        if (first != 0) local::set_kafka_port(out, static_cast<uint16_t>(first + folder.id()));
         if (!only || !set.empty()) out.set = set;
-        if (port && out.registry_port != 0) out.registry_port.reset();
-        ASSIGN_OR_RETURN(out.registry_port, registry_port_of(folder, out));
         return out;
+    }
+
+    /// A broker that has lost its folder stays beside the others. 0: ports are yet to be chosen.
+    int implied_first_port() const {
+        if (const auto folders = local::find_brokers(directory.absolute()); folders.ok())
+            if (const auto known = local::members(*folders); !known.empty())
+                return known.front().settings.port - known.front().folder.id();
+        return port == 0 ? 0 : first_port;
     }
 
     /// Only a port that was asked for is insisted on.
@@ -119,12 +127,16 @@ struct Start {
     }
 
     base::Status start_one() const {
-        if (brokers || secure)
-            return base::invalid(std::string(brokers ? "--brokers" : "--secure") +
+        if (brokers || secure || port == 0)
+            return base::invalid(std::string(brokers  ? "--brokers"
+                                             : secure ? "--secure"
+                                                      : "--port 0") +
                                  " is of the whole cluster\nLeave it or ID out.");
         ASSIGN_OR_RETURN(const BrokerFolder folder, directory.broker(*only));
         ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(directory.absolute()));
-        ASSIGN_OR_RETURN(const LaunchSettings settings, settings_of(folder));
+        RETURN_IF_ERROR(local::check_not_relocated({folder}));
+        ASSIGN_OR_RETURN(LaunchSettings settings, settings_of(folder));
+        ASSIGN_OR_RETURN(settings.registry_port, registry_port_of(folder, settings));
         return BringUp{directory, common}.run({folder, settings});
     }
 
@@ -164,16 +176,29 @@ struct Start {
         std::vector<Member> all;
         for (const BrokerFolder& folder : folders) {
             ASSIGN_OR_RETURN(LaunchSettings settings, settings_of(folder));
-            if (settings.controller_port == 0 || port)
+            if (settings.controller_port == 0)
                 settings.controller_port = local::controller_port(settings.port);
             all.push_back({folder, std::move(settings)});
+        }
+        std::optional<local::PortClaim> claim;
+        if (port == 0) {
+            ASSIGN_OR_RETURN(claim, local::PortClaim::assign_free_ports(all));
+        }
+        for (Member& member : all) {
+            ASSIGN_OR_RETURN(member.settings.registry_port,
+                             registry_port_of(member.folder, member.settings));
         }
         std::error_code error;
         std::filesystem::create_directories(path, error);
         if (error) return base::internal("can't make " + path + ": " + error.message());
         RETURN_IF_ERROR(turn_security_on(path));
-        local::Foreground foreground(path, std::move(all), detach);
+        local::Foreground foreground(path, std::move(all), detach, common.format);
         RETURN_IF_ERROR(foreground.start(common.deadline()));
+        claim.reset();
+        if (common.format == Format::json)
+            RETURN_IF_ERROR(print_local_status(directory, Format::json));
+        else foreground.tell_ready();
+        std::fflush(stdout);
         return detach ? base::ok() : foreground.watch();
     }
 };
@@ -186,14 +211,14 @@ struct Stop {
         ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
         ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(directory.absolute()));
         const auto killed = local::stop_brokers(folders, common.deadline());
-        std::printf("stopped%s\n", killed_text(killed).c_str());
-        return base::ok();
+        return print_local_result(directory, common.format, "stopped" + killed_text(killed));
     }
 };
 
 /// kill, pause and resume: a signal to one broker.
 struct Send {
     Directory directory;
+    Common common;
     int32_t id = 0;
     int signal = 0;
     std::string done;
@@ -209,8 +234,10 @@ struct Send {
             (signal == SIGSTOP && !local::wait_until_paused(process, deadline)))
             return absl::DeadlineExceededError("broker " + std::to_string(id) + " is not " + done +
                                                " yet, 10 s after the signal");
-        std::printf("broker %d %s (process %d)\n", id, done.c_str(), process.pid);
-        return base::ok();
+        // A resumed broker catches up on the cuts made while it was paused.
+        RETURN_IF_ERROR(local::Faults(directory.absolute()).wait_until_applied({folder}, deadline));
+        return print_local_result(directory, common.format,
+                                  fmt::format("broker {} {} (process {})", id, done, process.pid));
     }
 };
 
@@ -223,6 +250,7 @@ struct Restart {
         ASSIGN_OR_RETURN(const BrokerFolder folder, directory.broker(id));
         ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(directory.absolute()));
         ASSIGN_OR_RETURN(const LaunchSettings settings, folder.settings());
+        RETURN_IF_ERROR(local::check_not_relocated({folder}));
         local::stop_brokers({folder}, common.deadline());
         return BringUp{directory, common, "serves again"}.run({folder, settings});
     }
@@ -241,8 +269,9 @@ void add_start(CLI::App& local, Chosen& chosen) {
     start->directory.add_option(*command);
     command
         ->add_option("--port", start->port,
-                     "Kafka port of broker 0, the others follow (default: as last time, or 9092)")
-        ->check(CLI::Range(1, UINT16_MAX));
+                     "Kafka port of broker 0, the others follow; 0: free ports (default: as last "
+                     "time, or 9092)")
+        ->check(CLI::Range(0, UINT16_MAX));
     command->add_option("--registry-port", start->registry_port,
                         "Schema registry port of broker 0, the others follow; 0: none (default: as "
                         "last time, or 8081 for --port 9092; another if it is taken)");
@@ -252,6 +281,7 @@ void add_start(CLI::App& local, Chosen& chosen) {
     each_once(command->add_option(
         "--set", start->set,
         "key=value over the brokers' server.properties, until the cluster stops"));
+    add_format_option(*command, start->common);
     add_timeout_option(*command, start->common, "Seconds to wait for the brokers to start");
 }
 
@@ -261,13 +291,15 @@ void add_send(CLI::App& local, Chosen& chosen, const std::string& name, int sign
     send->signal = signal;
     send->done = done;
     send->directory.add_option(*command);
+    add_format_option(*command, send->common);
     command->add_option("ID", send->id, "The broker")->required()->check(at_least(0));
 }
 
 }  // namespace
 
 std::string Directory::absolute() const {
-    return std::filesystem::absolute(path).lexically_normal().string();
+    const auto normal = std::filesystem::absolute(path).lexically_normal();
+    return normal.has_filename() ? normal : normal.parent_path();
 }
 
 void Directory::add_option(CLI::App& command) {
@@ -279,7 +311,7 @@ base::Result<BrokerFolder> Directory::broker(int32_t id) const {
     for (const BrokerFolder& folder : all)
         if (folder.id() == id) return folder;
     return base::not_found("there is no broker " + std::to_string(id) + " in " + absolute() +
-                           "\nTo see which are: moldau local status --dir " + path);
+                           "\nTo see which are: moldau " + local::local_command("status", path));
 }
 
 void add_local(CLI::App& app, Chosen& chosen) {
@@ -291,17 +323,20 @@ void add_local(CLI::App& app, Chosen& chosen) {
     auto [stop, stop_options] =
         add_command<Stop>(*local, chosen, "stop", "Stop all brokers cleanly");
     stop_options->directory.add_option(*stop);
+    add_format_option(*stop, stop_options->common);
     add_timeout_option(*stop, stop_options->common, "Seconds until a broker is killed");
 
     auto [restart, restart_options] = add_command<Restart>(
         *local, chosen, "restart", "Stop one broker cleanly and start it again");
     restart_options->directory.add_option(*restart);
     restart->add_option("ID", restart_options->id, "The broker")->required()->check(at_least(0));
+    add_format_option(*restart, restart_options->common);
     add_timeout_option(*restart, restart_options->common, "Seconds for each of the two");
 
     add_send(*local, chosen, "kill", SIGKILL, "killed", "Kill one broker (SIGKILL)");
     add_send(*local, chosen, "pause", SIGSTOP, "paused", "Freeze one broker (SIGSTOP)");
     add_send(*local, chosen, "resume", SIGCONT, "resumed", "Resume a frozen broker (SIGCONT)");
+    add_local_logs(*local, chosen);
     add_local_scaling(*local, chosen);
     add_local_links(*local, chosen);
 }

@@ -8,7 +8,7 @@ namespace cli {
 
 /// What every `local` command knows: where the cluster lies.
 struct Directory {
-    std::string path = "./.moldau";
+    std::string path = local::kDefaultDirectory;
 
     std::string absolute() const;
     void add_option(CLI::App& command);
@@ -16,7 +16,14 @@ struct Directory {
     base::Result<local::BrokerFolder> broker(int32_t id) const;
 };
 
+/// Prints what `local status` does.
+base::Status print_local_status(const Directory&, Format);
+/// Prints `text` as a line, or the status as JSON. Its `controller` is null: right after a fault,
+/// finding out would wait for an election.
+base::Status print_local_result(const Directory&, Format, const std::string& text);
+
 // Below `moldau local`.
+void add_local_logs(CLI::App& local, Chosen& chosen);
 void add_local_status(CLI::App& local, Chosen& chosen);
 void add_local_scaling(CLI::App& local, Chosen& chosen);  // add and remove
 void add_local_links(CLI::App& local, Chosen& chosen);

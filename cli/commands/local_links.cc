@@ -1,5 +1,4 @@
-#include <cstdio>
-
+#include "absl/strings/str_cat.h"
 #include "cli/commands/local.h"
 #include "cli/local/faults.h"
 
@@ -12,6 +11,7 @@ using local::Faults;
 /// The link between two brokers of the cluster.
 struct Link {
     Directory directory;
+    Common common;
     std::vector<int32_t> ends;
 
     base::Result<local::Cut> named() const {
@@ -20,8 +20,15 @@ struct Link {
             return base::invalid("a broker has no link to itself\nName two brokers.");
         return local::Cut::between(ends[0], ends[1]);
     }
-    void tell(local::Cut link, const char* what) const {
-        std::printf("the link between broker %d and broker %d %s\n", link.a, link.b, what);
+    base::Status finish(const std::string& text) const {
+        ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
+        RETURN_IF_ERROR(
+            Faults(directory.absolute()).wait_until_applied(folders, common.deadline()));
+        return print_local_result(directory, common.format, text);
+    }
+    base::Status finish(local::Cut link, const char* what) const {
+        return finish(
+            absl::StrCat("the link between broker ", link.a, " and broker ", link.b, " ", what));
     }
 };
 
@@ -33,8 +40,7 @@ struct CutLink {
         const std::string path = link.directory.absolute();
         ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(path));
         ASSIGN_OR_RETURN(const bool done, Faults(path).cut(named));
-        link.tell(named, done ? "is cut" : "is cut already");
-        return base::ok();
+        return link.finish(named, done ? "is cut" : "is cut already");
     }
 };
 
@@ -47,14 +53,12 @@ struct HealLinks {
             RETURN_IF_ERROR(local::find_brokers(path).status());
             ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(path));
             RETURN_IF_ERROR(Faults(path).heal_all());
-            std::printf("all links are whole\n");
-            return base::ok();
+            return link.finish("all links are whole");
         }
         ASSIGN_OR_RETURN(const local::Cut named, link.named());
         ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(path));
         ASSIGN_OR_RETURN(const bool done, Faults(path).heal(named));
-        link.tell(named, done ? "is whole again" : "was not cut");
-        return base::ok();
+        return link.finish(named, done ? "is whole again" : "was not cut");
     }
 };
 
@@ -64,6 +68,7 @@ void add_local_links(CLI::App& local, Chosen& chosen) {
     auto [cut, cut_options] = add_command<CutLink>(
         local, chosen, "cut", "Cut the network between two brokers, until healed");
     cut_options->link.directory.add_option(*cut);
+    add_format_option(*cut, cut_options->link.common);
     cut->add_option("ID", cut_options->link.ends, "The two brokers")
         ->required()
         ->expected(2)
@@ -72,6 +77,7 @@ void add_local_links(CLI::App& local, Chosen& chosen) {
     auto [heal, heal_options] =
         add_command<HealLinks>(local, chosen, "heal", "Restore the network between two brokers");
     heal_options->link.directory.add_option(*heal);
+    add_format_option(*heal, heal_options->link.common);
     heal->add_option("ID", heal_options->link.ends, "The two brokers (default: all that are cut)")
         ->expected(2)
         ->check(at_least(0));

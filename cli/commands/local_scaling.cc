@@ -1,16 +1,41 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "base/file.h"
 #include "cli/cluster/balance_wait.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/voters.h"
 #include "cli/commands/local.h"
 #include "cli/commands/options.h"
 #include "cli/local/cluster.h"
+#include "cli/local/properties.h"
 #include "cli/terminal/prompt.h"
 
 namespace cli {
 namespace {
+
+/// The balancer moves replicas, but adds none.
+base::Status note_unreplicated_topics(KafkaClient& client) {
+    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+    std::vector<std::string> names;
+    for (const auto& topic : metadata.topics)
+        if (!topic.is_internal && !topic.partitions.empty() &&
+            topic.partitions.front().replica_nodes.size() == 1)
+            names.push_back(topic.name.value_or(""));
+    if (!names.empty())
+        print_note("these topics keep a single replica: " + abridged(names, 5) +
+                   ". To add replicas: moldau topic alter TOPIC -r COUNT");
+    return base::ok();
+}
+
+void note_pinned_replication(const local::BrokerFolder& folder) {
+    const std::string properties = base::read_file(folder.properties_path()).value_or("");
+    if (local::property_value(properties, "default.replication.factor") == "1")
+        print_note(
+            "new topics get a single replica. Remove default.replication.factor from " +
+            folder.properties_path() + ", then: moldau " +
+            local::local_command("restart " + std::to_string(folder.id()), folder.cluster_path()));
+}
 
 struct LocalAdd {
     Directory directory;
@@ -23,6 +48,7 @@ struct LocalAdd {
         ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
         ASSIGN_OR_RETURN(const Common client,
                          local::client_options(local::members(folders), common));
+        RETURN_IF_ERROR(local::check_not_relocated(folders));
         // Without a controller the new brokers would only wait.
         ASSIGN_OR_RETURN(const auto balance, look(client, balance_status_if_any));
         ASSIGN_OR_RETURN(const auto started, start());
@@ -37,6 +63,8 @@ struct LocalAdd {
                             one.member.folder.id(), one.member.settings.port, one.process.pid);
         if (balance.state.empty() || balance.state == BalanceStatus::off)
             print_note("the balancer is off, so no replica moves here: moldau balance resume");
+        note_pinned_replication(folders.front());
+        look(client, note_unreplicated_topics).IgnoreError();  // the brokers were added regardless
         return base::ok();
     }
 

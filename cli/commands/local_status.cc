@@ -1,9 +1,11 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include <cstdio>
 #include "cli/commands/local.h"
 #include "cli/local/cluster.h"
 #include "cli/local/faults.h"
+#include "cli/local/security.h"
 #include "cli/terminal/output.h"
 
 namespace cli {
@@ -15,16 +17,19 @@ struct Status {
     Directory directory;
     Common common;
 
-    base::Status run() const {
+    base::Status run() const { return print_local_status(directory, common.format); }
+
+    static base::Status print(const Directory& directory, Format format, bool find_controller) {
         ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
         Table table({"BROKER", "STATE", "ROLE", "PID", "ADDRESS", "HTTP", "REGISTRY", "UPTIME",
                      "MEMORY", "CUT FROM", "DATA"});
         auto json = Json::array();
         const local::Faults faults(directory.absolute());
         const auto cuts = faults.read();
-        const auto controller = local::active_controller(local::members(folders));
+        const auto controller =
+            find_controller ? local::active_controller(local::members(folders)) : std::nullopt;
         for (const BrokerFolder& folder : folders) add(folder, controller, cuts, table, json);
-        print_table_or_json(common.format, table, json);
+        print_table_or_json(format, table, json);
         return base::ok();
     }
 
@@ -45,6 +50,11 @@ struct Status {
         const std::string registry =
             settings.ok() ? local::local_url(local::registry_address({folder, *settings})) : "";
         row["schema_registry"] = registry.empty() ? nullptr : Json(registry);
+        row["console"] = http.empty() ? nullptr : Json(local::local_url(http) + "/console/");
+        const uint16_t grpc = settings.ok() ? settings->controller_port : 0;
+        row["grpc"] = grpc == 0 ? nullptr : Json("localhost:" + std::to_string(grpc));
+        const local::Security security(folder.cluster_path());
+        row["command_config"] = security.is_enabled() ? Json(security.client_path()) : nullptr;
         row["uptime_seconds"] = runs ? Json(std::round(look.uptime_seconds * 100) / 100) : nullptr;
         row["memory_bytes"] = runs ? Json(look.resident_bytes) : nullptr;
         row["controller"] = controller ? Json(controller == folder.id()) : nullptr;
@@ -67,6 +77,17 @@ struct Status {
 };
 
 }  // namespace
+
+base::Status print_local_status(const Directory& directory, Format format) {
+    return Status::print(directory, format, /*find_controller=*/true);
+}
+
+base::Status print_local_result(const Directory& directory, Format format,
+                                const std::string& text) {
+    if (format == Format::json) return Status::print(directory, format, /*find_controller=*/false);
+    std::puts(text.c_str());
+    return base::ok();
+}
 
 void add_local_status(CLI::App& local, Chosen& chosen) {
     auto [command, status] =

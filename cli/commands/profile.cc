@@ -14,6 +14,7 @@
 #include "cli/client/access.h"
 #include "cli/client/socket.h"
 #include "cli/commands/shell.h"
+#include "cli/local/discovery.h"
 #include "cli/schemas/settings.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/password.h"
@@ -242,7 +243,7 @@ ConnectionFlags connection_flags(const CLI::App& command) {
         if (option->check_lname("bootstrap")) out.bootstrap = value;
         if (option->check_lname("command-config")) out.command_config = value;
         if (option->check_lname("profile")) out.profile = value;
-        if (option->check_lname("self")) out.explicit_only = true;
+        if (option->check_lname("self")) out.explicit_only = out.own_node = true;
     }
     return out;
 }
@@ -276,12 +277,12 @@ base::Status apply_profile(CLI::App& app) {
         return apply_profile(*subcommands.front());
     if (app.get_option_no_throw("--profile") == nullptr) return base::ok();
     const ConnectionFlags flags = connection_flags(app);
-    ASSIGN_OR_RETURN(const ClusterTarget target, choose_target(flags));
-    if (target.profile.empty()) return base::ok();
+    ASSIGN_OR_RETURN(const ClusterTarget target, local::find_target(flags));
+    if (target.profile.empty() && !target.is_local) return base::ok();
     replace_value(*app.get_option("--bootstrap"), target.bootstrap);
     replace_value(*app.get_option("--command-config"), target.command_config);
     // Nothing on the command line identifies the cluster.
-    if (!flags.profile && isatty(STDERR_FILENO) == 1)
+    if (!flags.profile && !target.is_local && isatty(STDERR_FILENO) == 1)
         std::fprintf(stderr, "using profile %s (%s)\n", target.profile.c_str(),
                      displayable(target.bootstrap).c_str());
     return base::ok();

@@ -6,6 +6,7 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/password.h"
+#include "cli/terminal/shell_quote.h"
 #include "kafka_client/secret.h"
 #include "security/identity/scram.h"
 
@@ -51,7 +52,7 @@ struct SetPassword {
         if (is_new && exists)
             return base::already_exists("there is a user '" + name +
                                         "' already\nTo change the password: moldau user password " +
-                                        name);
+                                        shell_quoted(name));
         if (!is_new && !exists) return no_such_user(name);
         std::string password;
         if (generate) {

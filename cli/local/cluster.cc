@@ -5,11 +5,13 @@
 #include <filesystem>
 #include <thread>
 
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/quorum.h"
 #include "cli/local/faults.h"
 #include "cli/local/port.h"
+#include "cli/local/properties.h"
 #include "cli/local/security.h"
 
 namespace cli::local {
@@ -26,7 +28,17 @@ uint16_t port_beside(uint16_t port, uint16_t apart) {
     return static_cast<uint16_t>(port < first_of_connections - apart ? port + apart : port - apart);
 }
 
-uint16_t http_port(uint16_t kafka_port) { return port_beside(kafka_port, 9644 - 9092); }
+/// The default ports of the REST Proxy, Kafka Connect and ksqlDB, which run beside a cluster.
+bool is_reserved_for_tools(int port) { return port == 8082 || port == 8083 || port == 8088; }
+
+/// `first`, or that plus a multiple of 100; 0 if all are taken.
+uint16_t registry_port_from(int first) {
+    constexpr int step = 100, tries = 10;
+    for (int port = first; port < first + tries * step && port <= UINT16_MAX; port += step)
+        if (!is_reserved_for_tools(port) && port_is_free(static_cast<uint16_t>(port)).ok())
+            return static_cast<uint16_t>(port);
+    return 0;
+}
 
 /// The value that `--set` gives the option, or else `fallback`.
 std::string overridden(const LaunchSettings& settings, const std::string& option,
@@ -78,8 +90,7 @@ std::vector<std::string> addresses(const Member& member, const std::string& vote
                                  "http.listener=" + address(http_port(member.settings.port))};
     if (const std::string registry = registry_address(member); !registry.empty())
         out.push_back("schema.registry.listener=" + registry);
-    if (voters.empty()) return out;
-    out.push_back("controller.quorum.voters=" + voters);
+    if (!voters.empty()) out.push_back("controller.quorum.voters=" + voters);
     out.push_back("local.faults.file=" + Faults(member.folder.cluster_path()).path());
     return out;
 }
@@ -108,22 +119,24 @@ base::Result<Member> next_member(const std::vector<Member>& all) {
                             .set = all.front().settings.set,
                             .controller = false,
                             .registry_port = last.settings.registry_port};
-    if (const uint16_t before = settings.registry_port.value_or(0); before != 0) {
-        settings.registry_port = static_cast<uint16_t>(before + 1);
-        settings.registry_port = free_registry_port(settings);
-    }
+    if (const uint16_t before = settings.registry_port.value_or(0); before != 0)
+        settings.registry_port = registry_port_from(before + 1);
     return Member{BrokerFolder(last.folder.cluster_path(), last.folder.id() + 1),
                   std::move(settings)};
 }
 
 base::Result<Common> client_options(const std::vector<Member>& all, Common common) {
-    common.bootstrap.clear();
+    std::vector<std::string> live, paused;
     for (const Member& member : all)
-        if (member.folder.process())
-            common.bootstrap +=
-                (common.bootstrap.empty() ? "" : ",") + address(member.settings.port);
-    if (common.bootstrap.empty())
-        return base::precondition("the cluster does not run\nTo start it: moldau local start");
+        if (const auto process = member.folder.process())
+            (look(*process).value_or(Look{}).paused ? paused : live)
+                .push_back(address(member.settings.port));
+    live.insert(live.end(), paused.begin(), paused.end());
+    if (live.empty())
+        return base::precondition(
+            "the cluster does not run\nTo start it: moldau " +
+            (all.empty() ? "local start" : local_command("start", all[0].folder.cluster_path())));
+    common.bootstrap = absl::StrJoin(live, ",");
     const Security security(all.front().folder.cluster_path());
     common.command_config = security.is_enabled() ? security.client_path() : "";
     return common;
@@ -141,6 +154,21 @@ std::string voters(const std::vector<Member>& all) {
 
 uint16_t controller_port(uint16_t kafka_port) { return port_beside(kafka_port, 10'000); }
 
+uint16_t http_port(uint16_t kafka_port) { return port_beside(kafka_port, 9644 - 9092); }
+
+uint16_t usual_registry_port(uint16_t kafka_port) {
+    constexpr int apart = 9092 - 8081, first_unprivileged = 1024;
+    return static_cast<uint16_t>(kafka_port - apart >= first_unprivileged ? kafka_port - apart
+                                                                          : kafka_port + apart);
+}
+
+void set_kafka_port(LaunchSettings& settings, uint16_t port) {
+    if (settings.port == port) return;
+    settings.port = port;
+    settings.controller_port = controller_port(port);
+    if (settings.registry_port != 0) settings.registry_port.reset();
+}
+
 std::string http_address(const LaunchSettings& settings) {
     return overridden(settings, "http.listener", address(http_port(settings.port)));
 }
@@ -148,13 +176,7 @@ std::string http_address(const LaunchSettings& settings) {
 uint16_t free_registry_port(const LaunchSettings& settings) {
     if (const auto last = settings.registry_port; last && (*last == 0 || port_is_free(*last).ok()))
         return *last;
-    constexpr int apart = 9092 - 8081, first_unprivileged = 1024, step = 100, tries = 10;
-    const int first =
-        settings.port - apart >= first_unprivileged ? settings.port - apart : settings.port + apart;
-    for (int i = 0; i < tries; ++i)
-        if (const auto port = static_cast<uint16_t>(first + i * step); port_is_free(port).ok())
-            return port;
-    return 0;
+    return registry_port_from(usual_registry_port(settings.port));
 }
 
 std::string registry_address(const Member& member) {
@@ -171,6 +193,14 @@ std::string local_url(std::string address) {
     return absl::StrReplaceAll(address, {{"//:", "//localhost:"},
                                          {"//0.0.0.0:", "//localhost:"},
                                          {"//127.0.0.1:", "//localhost:"}});
+}
+
+base::Status check_not_relocated(const std::vector<BrokerFolder>& folders) {
+    if (std::ranges::none_of(folders, is_relocated)) return base::ok();
+    const std::string& path = folders.front().cluster_path();
+    return base::precondition(
+        path + " was moved or copied, so all its brokers must start together\nRun: moldau " +
+        local_command("stop", path) + " && moldau " + local_command("start", path));
 }
 
 base::Status can_start(const std::vector<Member>& starting) {
@@ -192,7 +222,7 @@ base::Status can_start(const std::vector<Member>& starting) {
 base::Result<Started> start_broker(const Member& member, const std::string& voters,
                                    bool dies_with_parent) {
     const BrokerFolder& folder = member.folder;
-    RETURN_IF_ERROR(folder.prepare(voters.empty(), member.settings.controller));
+    RETURN_IF_ERROR(folder.prepare(member.settings.controller));
     const uint64_t log_from = folder.log_bytes();
     std::error_code error;
     const std::string self = std::filesystem::read_symlink("/proc/self/exe", error);

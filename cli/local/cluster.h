@@ -24,7 +24,7 @@ std::vector<Member> members(const std::vector<BrokerFolder>& folders);
 /// A broker to add to `all`, which is not empty: without the controller role, with the next id and
 /// ports, and with the options of the first. start_broker() creates its folder.
 base::Result<Member> next_member(const std::vector<Member>& all);
-/// `common`, with the addresses of those that run and the cluster's credentials.
+/// `common`, with the addresses of those that run, paused ones last, and the cluster's credentials.
 /// kFailedPrecondition: none runs.
 base::Result<Common> client_options(const std::vector<Member>& all, Common common);
 /// controller.quorum.voters of these; empty for a broker alone.
@@ -32,17 +32,25 @@ std::string voters(const std::vector<Member>& all);
 /// Where the controller listener of a broker with this Kafka port is, if not told otherwise: 10,000
 /// above it, or below where the kernel gives ports above to connections, so that it may be taken.
 uint16_t controller_port(uint16_t kafka_port);
+uint16_t http_port(uint16_t kafka_port);
+/// 1,011 below the Kafka port: 8081 for 9092.
+uint16_t usual_registry_port(uint16_t kafka_port);
+/// If the port changes, the controller's port follows it, and the registry's is chosen again.
+void set_kafka_port(LaunchSettings&, uint16_t port);
 /// Where it tells of health and metrics: HOST:PORT, 552 above the Kafka port (or below, likewise)
 /// if its options don't say otherwise. Empty: nowhere.
 std::string http_address(const LaunchSettings&);
-/// Chooses a free port for its schema registry: the one of last time, or 1,011 below the Kafka port
-/// (8081 for 9092), or that plus a multiple of 100. Keeps 0, and yields 0 if all are taken.
+/// Chooses a free port for its schema registry: the one of last time, or the usual one, or that
+/// plus a multiple of 100. Keeps 0, and yields 0 if all are taken.
 uint16_t free_registry_port(const LaunchSettings&);
 /// Its schema.registry.listener. Empty: none.
 std::string registry_address(const Member&);
 /// The URL at which a client on this machine reaches such an address; empty if that is.
 std::string local_url(std::string address);
 
+/// Single brokers can't start in a cluster that was moved or copied since its last start: they
+/// would join the original.
+base::Status check_not_relocated(const std::vector<BrokerFolder>& folders);
 /// kAlreadyExists: one of them runs, or a port that one of them needs is taken.
 base::Status can_start(const std::vector<Member>& starting);
 

@@ -49,7 +49,7 @@ TEST(Members, AreThoseThatWereStarted) {
                               ("moldau_cluster_test_" + std::to_string(getpid())))
                                  .string();
     const BrokerFolder started(path, 0), never(path, 1);
-    for (const auto* folder : {&started, &never}) ASSERT_TRUE(folder->prepare(false).ok());
+    for (const auto* folder : {&started, &never}) ASSERT_TRUE(folder->prepare().ok());
     ASSERT_TRUE(started.remember({9192, 19192, {}}, *Process::running(getpid())).ok());
     const auto all = members({started, never});
     ASSERT_EQ(all.size(), 1u);

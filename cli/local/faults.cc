@@ -5,7 +5,10 @@
 #include <fstream>
 #include <sstream>
 
+#include <thread>
 #include "base/contains.h"
+#include "base/file.h"
+#include "broker/membership/link_faults.h"
 #include "cli/terminal/files.h"
 
 namespace cli::local {
@@ -56,6 +59,30 @@ base::Status Faults::heal_all() const {
     std::error_code unseen;
     if (!std::filesystem::exists(path_, unseen)) return base::ok();
     return write({});
+}
+
+bool Faults::is_pending_at(const BrokerFolder& folder) const {
+    const auto process = folder.process();
+    if (!process || look(*process).value_or(Look{}).paused) return false;
+    const std::string pid = std::to_string(process->pid) + "\n";
+    const std::string receipt =
+        base::read_file(broker::LinkFaults::receipt_path(path_, folder.id())).value_or("");
+    // Without a receipt it is starting, and has yet to read the file; or its release is before
+    // 0.4.0.
+    return receipt.starts_with(pid) && receipt != pid + base::read_file(path_).value_or("");
+}
+
+base::Status Faults::wait_until_applied(const std::vector<BrokerFolder>& folders,
+                                        std::chrono::steady_clock::time_point deadline) const {
+    for (const BrokerFolder& folder : folders)
+        while (is_pending_at(folder)) {
+            if (std::chrono::steady_clock::now() > deadline)
+                return absl::DeadlineExceededError("broker " + std::to_string(folder.id()) +
+                                                   " has not applied " + path_ +
+                                                   " yet\nSee its log: " + folder.log_path());
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
+        }
+    return base::ok();
 }
 
 }  // namespace cli::local

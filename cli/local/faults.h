@@ -4,7 +4,9 @@
 #include <string>
 #include <vector>
 
+#include <chrono>
 #include "base/status.h"
+#include "cli/local/folder.h"
 
 namespace cli::local {
 
@@ -32,8 +34,12 @@ class Faults {
     base::Result<bool> cut(Cut which) const;
     base::Result<bool> heal(Cut which) const;
     base::Status heal_all() const;
+    /// Waits until these brokers have applied the file, except those that are paused or down.
+    base::Status wait_until_applied(const std::vector<BrokerFolder>&,
+                                    std::chrono::steady_clock::time_point deadline) const;
 
   private:
+    bool is_pending_at(const BrokerFolder&) const;
     base::Status write(const std::vector<Cut>& cuts) const;
 
     std::string path_;

@@ -17,8 +17,10 @@
 #include <utility>
 
 #include "base/file.h"
+#include "cli/local/properties.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/files.h"
+#include "cli/terminal/shell_quote.h"
 #include "config/property_text.h"
 
 namespace cli::local {
@@ -29,29 +31,17 @@ constexpr std::string_view folder_prefix = "broker-";
 
 std::string removed_path(const std::string& cluster_path) { return cluster_path + "/removed"; }
 
-std::string properties_text(int32_t id, const std::string& data_path, bool alone, bool controller) {
-    const std::string number = std::to_string(id);
-    std::string out =
-        "# One broker of a local cluster; `moldau local` adds its addresses when it starts it.\n"
-        "# This file is made once: edit it, then `moldau local restart " +
-        number +
-        "`.\n"
-        "process.roles=" +
-        (controller ? "broker,controller" : "broker") + "\nnode.id=" + number +
-        "\n"
-        "log.dirs=" +
-        data_path + "\n";
-    if (alone)
-        out +=
-            "# One broker holds the only replica of everything.\n"
-            "default.replication.factor=1\n"
-            "min.insync.replicas=1\n"
-            "offsets.topic.replication.factor=1\n"
-            "transaction.state.log.replication.factor=1\n"
-            "transaction.state.log.min.isr=1\n";
-    return out +
-           "# Nobody else's group is disturbed on a machine of one's own.\n"
-           "group.initial.rebalance.delay.ms=0\n";
+/// A copy of a running cluster has the original's pid files.
+bool serves_another_folder(const Process& process, const BrokerFolder& folder) {
+    const std::string proc = "/proc/" + std::to_string(process.pid);
+    if (is_same_file(proc + "/fd/1", folder.log_path())) return false;
+    // The log may have been deleted or rotated.
+    std::ifstream arguments(proc + "/cmdline");
+    for (std::string argument; std::getline(arguments, argument, '\0');)
+        if (argument == "--config" && std::getline(arguments, argument, '\0'))
+            return !is_same_file(fs::path(argument).parent_path(),
+                                 fs::path(folder.properties_path()).parent_path());
+    return false;
 }
 
 }  // namespace
@@ -61,13 +51,16 @@ BrokerFolder::BrokerFolder(const std::string& cluster_path, int32_t id)
       path_(cluster_path + "/" + std::string(folder_prefix) + std::to_string(id)),
       id_(id) {}
 
-base::Status BrokerFolder::prepare(bool alone, bool controller) const {
+base::Status BrokerFolder::prepare(bool controller) const {
+    // log.dirs would split or unescape it, and name a directory outside this one.
+    if (cluster_path_.find_first_of(",\\\n") != std::string::npos)
+        return base::invalid("the path " + cluster_path_ +
+                             " has a comma, backslash or line break, which log.dirs can't "
+                             "hold\nChoose another with --dir.");
     std::error_code error;
     fs::create_directories(data_path(), error);
     if (error) return base::internal("can't make " + data_path() + ": " + error.message());
-    if (fs::exists(properties_path())) return base::ok();
-    return write_file(properties_path(), properties_text(id_, data_path(), alone, controller),
-                      secret_mode);
+    return write_properties(*this, controller);
 }
 
 base::Status BrokerFolder::remove() const {
@@ -126,7 +119,7 @@ base::Status BrokerFolder::remember(const LaunchSettings& settings, const Proces
 
 std::optional<Process> BrokerFolder::process() const {
     const auto named = Process::parse(base::read_file(path_ + "/broker.pid").value_or(""));
-    return named && look(*named) ? named : std::nullopt;
+    return named && look(*named) && !serves_another_folder(*named, *this) ? named : std::nullopt;
 }
 
 void BrokerFolder::forget_process() const {
@@ -202,6 +195,16 @@ base::Result<std::vector<BrokerFolder>> cluster_brokers(const std::string& clust
     for (int32_t id = 0; id <= found.back().id(); ++id)
         if (!removed.contains(id)) out.emplace_back(cluster_path, id);
     return out;
+}
+
+bool is_same_file(const std::string& a, const std::string& b) {
+    std::error_code missing;
+    return fs::equivalent(a, b, missing);
+}
+
+std::string local_command(const std::string& verb, const std::string& cluster_path) {
+    const bool is_default = is_same_file(cluster_path, kDefaultDirectory);
+    return "local " + verb + (is_default ? "" : " --dir " + shell_quoted(cluster_path));
 }
 
 }  // namespace cli::local

@@ -11,6 +11,8 @@
 
 namespace cli::local {
 
+inline constexpr const char* kDefaultDirectory = "./.moldau";
+
 /// How a broker was started last, so that it can be started again alike.
 struct LaunchSettings {
     uint16_t port = 0;             // of the Kafka protocol, on 127.0.0.1
@@ -40,15 +42,15 @@ class BrokerFolder {
     std::string log_path() const { return path_ + "/broker.log"; }
     std::string certificate_path() const { return path_ + "/node.pem"; }
 
-    /// Makes the folder, and server.properties unless it is there; `alone`: as the only broker.
-    base::Status prepare(bool alone, bool controller = true) const;
+    /// Makes the folder, and creates or updates server.properties.
+    base::Status prepare(bool controller = true) const;
     /// Deletes the folder, and adds the id to DIR/removed so that cluster_brokers() omits it.
     base::Status remove() const;
     /// Writes `set` for `serve --set-from`, readable by its owner alone; returns the path.
     base::Result<std::string> write_overrides(const std::vector<std::string>& set) const;
     base::Result<LaunchSettings> settings() const;
     base::Status remember(const LaunchSettings& settings, const Process& process) const;
-    /// The broker's process, if it is there.
+    /// The broker's process, if it is there. Never that of the folder that this one is a copy of.
     std::optional<Process> process() const;
     /// Takes the pid file away: the broker was stopped, and is not expected to come back.
     void forget_process() const;
@@ -80,5 +82,11 @@ base::Result<std::vector<BrokerFolder>> find_brokers(const std::string& cluster_
 /// The brokers that a start of the whole cluster starts: all ids up to the highest, also those
 /// whose folder was lost, except the removed ones. Fails as find_brokers() does.
 base::Result<std::vector<BrokerFolder>> cluster_brokers(const std::string& cluster_path);
+
+/// Whether both exist, and are the same file or directory.
+bool is_same_file(const std::string& a, const std::string& b);
+
+/// "local VERB", with --dir unless the cluster is in the default directory.
+std::string local_command(const std::string& verb, const std::string& cluster_path);
 
 }  // namespace cli::local

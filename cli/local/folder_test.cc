@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/file.h"
 #include "cli/node/configuration.h"
 
 namespace cli::local {
@@ -30,7 +31,7 @@ TEST_F(FolderTest, AnEmptyDirectoryHasNoCluster) {
 }
 
 TEST_F(FolderTest, BrokersAreFoundByNumber) {
-    for (const int32_t id : {10, 2, 0}) ASSERT_TRUE(BrokerFolder(path_, id).prepare(true).ok());
+    for (const int32_t id : {10, 2, 0}) ASSERT_TRUE(BrokerFolder(path_, id).prepare().ok());
     std::filesystem::create_directories(path_ + "/broker-x");
     const auto found = find_brokers(path_);
     ASSERT_TRUE(found.ok());
@@ -46,26 +47,24 @@ TEST_F(FolderTest, ALostFolderIsStartedAgainButARemovedOneIsNot) {
         for (const BrokerFolder& folder : *folders) out.push_back(folder.id());
         return out;
     };
-    for (const int32_t id : {0, 2, 3}) ASSERT_TRUE(BrokerFolder(path_, id).prepare(false).ok());
+    for (const int32_t id : {0, 2, 3}) ASSERT_TRUE(BrokerFolder(path_, id).prepare().ok());
     ASSERT_TRUE(BrokerFolder(path_, 2).remove().ok());
     EXPECT_THAT(ids(), testing::ElementsAre(0, 1, 3));
-    ASSERT_TRUE(BrokerFolder(path_, 2).prepare(false).ok());
+    ASSERT_TRUE(BrokerFolder(path_, 2).prepare().ok());
     EXPECT_THAT(ids(), testing::ElementsAre(0, 1, 2, 3));
 }
 
 TEST_F(FolderTest, ServerPropertiesAreTheUsersOnceMade) {
     const BrokerFolder folder(path_, 0);
-    ASSERT_TRUE(folder.prepare(true).ok());
+    ASSERT_TRUE(folder.prepare().ok());
     std::ofstream(folder.properties_path()) << "node.id=7\n";
-    ASSERT_TRUE(folder.prepare(true).ok());
-    std::string line;
-    std::getline(std::ifstream(folder.properties_path()), line);
-    EXPECT_EQ(line, "node.id=7");
+    ASSERT_TRUE(folder.prepare().ok());
+    EXPECT_THAT(*base::read_file(folder.properties_path()), testing::EndsWith("/\nnode.id=7\n"));
 }
 
 TEST_F(FolderTest, OverridesAreReadBackUnchanged) {
     const BrokerFolder folder(path_, 0);
-    ASSERT_TRUE(folder.prepare(true).ok());
+    ASSERT_TRUE(folder.prepare().ok());
     const std::string value = " a\\n\\u #=:\"\r\n\t b\\ ";
     const auto path = folder.write_overrides({"a=1", "#b c:=" + value, "a="});
     ASSERT_TRUE(path.ok());
@@ -78,7 +77,7 @@ TEST_F(FolderTest, OverridesAreReadBackUnchanged) {
 
 TEST_F(FolderTest, ALaunchIsRemembered) {
     const BrokerFolder folder(path_, 0);
-    ASSERT_TRUE(folder.prepare(true).ok());
+    ASSERT_TRUE(folder.prepare().ok());
     EXPECT_TRUE(absl::IsNotFound(folder.settings().status()));
     EXPECT_FALSE(folder.process());
     const auto self = Process::running(getpid());
@@ -96,7 +95,7 @@ TEST_F(FolderTest, ALaunchIsRemembered) {
 
 TEST_F(FolderTest, ALaunchOfAnOlderVersionWasOfABrokerAlone) {
     const BrokerFolder folder(path_, 0);
-    ASSERT_TRUE(folder.prepare(true).ok());
+    ASSERT_TRUE(folder.prepare().ok());
     std::ofstream(path_ + "/broker-0/launch.json") << "{\"port\":9192,\"set\":[]}";
     const auto settings = folder.settings();
     ASSERT_TRUE(settings.ok());
@@ -104,20 +103,9 @@ TEST_F(FolderTest, ALaunchOfAnOlderVersionWasOfABrokerAlone) {
     EXPECT_EQ(settings->controller_port, 0);
 }
 
-TEST_F(FolderTest, OnlyABrokerAloneIsHeldToOneReplica) {
-    for (const bool alone : {false, true}) {
-        const BrokerFolder folder(path_, alone ? 1 : 0);
-        ASSERT_TRUE(folder.prepare(alone).ok());
-        std::ifstream in(folder.properties_path());
-        const std::string text{std::istreambuf_iterator<char>(in), {}};
-        EXPECT_EQ(text.find("default.replication.factor") != std::string::npos, alone);
-        EXPECT_NE(text.find(alone ? "node.id=1\n" : "node.id=0\n"), std::string::npos);
-    }
-}
-
 TEST_F(FolderTest, ADamagedLaunchFileIsNotFound) {
     const BrokerFolder folder(path_, 0);
-    ASSERT_TRUE(folder.prepare(true).ok());
+    ASSERT_TRUE(folder.prepare().ok());
     for (const char* text :
          {"", "{", "{}", "{\"port\":70000,\"set\":[]}", "{\"port\":\"x\",\"set\":[]}", "[]"}) {
         std::ofstream(path_ + "/broker-0/launch.json") << text;
@@ -127,7 +115,7 @@ TEST_F(FolderTest, ADamagedLaunchFileIsNotFound) {
 
 TEST_F(FolderTest, TheLogsTailBeginsWhereAsked) {
     const BrokerFolder folder(path_, 0);
-    ASSERT_TRUE(folder.prepare(true).ok());
+    ASSERT_TRUE(folder.prepare().ok());
     std::ofstream(folder.log_path()) << "old\n";
     const uint64_t from = folder.log_bytes();
     std::ofstream(folder.log_path(), std::ios::app) << "a\nb\nc\n";

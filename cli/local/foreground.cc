@@ -10,6 +10,7 @@
 #include "cli/local/faults.h"
 #include "cli/local/security.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/shell_quote.h"
 
 namespace cli::local {
 namespace {
@@ -22,13 +23,22 @@ std::string own_name() {
     std::error_code error;
     const fs::path self = fs::read_symlink("/proc/self/exe", error);
     const fs::path near = fs::proximate(self, error);
-    return error || near.begin() == near.end() || *near.begin() == ".." ? self : near;
+    if (error || near.empty() || *near.begin() == "..") return shell_quoted(self);
+    return shell_quoted(near.has_parent_path() ? near : "." / near);
+}
+
+std::string own_command(const std::string& verb, const std::string& cluster_path) {
+    return own_name() + " " + local_command(verb, cluster_path);
 }
 
 }  // namespace
 
-Foreground::Foreground(std::string cluster_path, std::vector<Member> all, bool detach)
-    : path_(std::move(cluster_path)), all_(std::move(all)), detach_(detach) {
+Foreground::Foreground(std::string cluster_path, std::vector<Member> all, bool detach,
+                       Format format)
+    : path_(std::move(cluster_path)),
+      all_(std::move(all)),
+      detach_(detach),
+      events_(format == Format::json ? stderr : stdout) {
     ignore_closed_pipes();
     for (const Member& member : all_) folders_.push_back(member.folder);
 }
@@ -37,11 +47,12 @@ base::Status Foreground::start(Deadline deadline) {
     ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(path_));
     for (const BrokerFolder& folder : folders_)
         if (const auto process = folder.process())
-            return base::already_exists(
-                "a cluster runs in " + path_ + " already: broker " + std::to_string(folder.id()) +
-                " is process " + std::to_string(process->pid) + "\nTo see it: " + own_name() +
-                " local status --dir " + path_ + ". To stop it: " + own_name() +
-                " local stop --dir " + path_ + ". For another beside it: --dir and --port.");
+            return base::already_exists("a cluster runs in " + path_ + " already: broker " +
+                                        std::to_string(folder.id()) + " is process " +
+                                        std::to_string(process->pid) +
+                                        "\nTo see it: " + own_command("status", path_) +
+                                        "\nTo stop it: " + own_command("stop", path_) +
+                                        "\nFor another beside it: --dir and --port.");
     RETURN_IF_ERROR(can_start(all_));
     RETURN_IF_ERROR(Faults(path_).heal_all());
     const base::Status started = start_each(deadline);
@@ -50,7 +61,6 @@ base::Status Foreground::start(Deadline deadline) {
         return started;
     }
     for (const BrokerFolder& folder : folders_) seen_[folder.id()] = folder.process();
-    tell_ready();
     return base::ok();
 }
 
@@ -82,12 +92,15 @@ void Foreground::tell_ready() const {
     const std::string grpc = addresses(&LaunchSettings::controller_port);
     const std::string self = own_name();
     const Security security(path_);
-    const std::string config =
-        security.is_enabled() ? " --command-config " + security.client_path() : std::string();
+    const std::string config = security.is_enabled()
+                                   ? " --command-config " + shell_quoted(security.client_path())
+                                   : std::string();
     std::printf("ready\n  bootstrap  %s\n", bootstrap.c_str());
     if (!grpc.empty()) std::printf("  grpc       %s\n", grpc.c_str());
-    if (const std::string url = local_url(http_address(all_.front().settings)); !url.empty())
-        std::printf("  console    %s/console/\n", url.c_str());
+    for (const Member& one : all_)
+        if (const std::string url = local_url(http_address(one.settings)); !url.empty())
+            std::printf("  %-10s %s/console/\n", &one == &all_.front() ? "console" : "",
+                        url.c_str());
     std::string registry;
     for (const Member& one : all_)
         if (const std::string url = local_url(registry_address(one)); !url.empty())
@@ -95,7 +108,7 @@ void Foreground::tell_ready() const {
     if (!registry.empty()) std::printf("  registry   %s\n", registry.c_str());
     std::printf("  data       %s\n  try        %s produce test -b %s%s\n", path_.c_str(),
                 self.c_str(), bootstrap.c_str(), config.c_str());
-    if (detach_) std::printf("  stop       %s local stop --dir %s\n", self.c_str(), path_.c_str());
+    if (detach_) std::printf("  stop       %s\n", own_command("stop", path_).c_str());
     if (security.is_enabled())
         std::printf("\n%s\n", security.client_settings(bootstrap).value_or("").c_str());
     if (const std::string profile = Profiles().active().value_or(""); !profile.empty())
@@ -121,10 +134,10 @@ base::Status Foreground::watch() {
                 return base::ok();
         }
     }
-    std::printf("\nstopping\n");
-    std::fflush(stdout);
+    std::fprintf(events_, "\nstopping\n");
+    std::fflush(events_);
     stop();
-    std::printf("stopped\n");
+    std::fprintf(events_, "stopped\n");
     return base::ok();
 }
 
@@ -141,7 +154,7 @@ void Foreground::tell_changes() {
         const auto now = seen_[id] = folder.process();
         const auto known = before.extract(id);
         if (known.empty()) {
-            if (now) std::printf("broker %d was added (process %d)\n", id, now->pid);
+            if (now) std::fprintf(events_, "broker %d was added (process %d)\n", id, now->pid);
             else seen_.erase(id);  // it is about to start
             continue;
         }
@@ -149,22 +162,24 @@ void Foreground::tell_changes() {
         if (now == last) continue;
         if (last) {
             const auto how = ended.find(last->pid);
-            std::printf("broker %d ended%s%s\n", id, how == ended.end() ? "" : ": ",
-                        how == ended.end() ? "" : ending_text(how->second).c_str());
+            std::fprintf(events_, "broker %d ended%s%s\n", id, how == ended.end() ? "" : ": ",
+                         how == ended.end() ? "" : ending_text(how->second).c_str());
             if (!now && folder.has_pid_file())
-                std::printf("  its log     %s\n  to start it %s local start %d --dir %s\n",
-                            folder.log_path().c_str(), own_name().c_str(), id, path_.c_str());
+                std::fprintf(events_, "  its log     %s\n  to start it %s\n",
+                             folder.log_path().c_str(),
+                             own_command("start " + std::to_string(id), path_).c_str());
         }
-        if (now) std::printf("broker %d runs again (process %d)\n", id, now->pid);
+        if (now) std::fprintf(events_, "broker %d runs again (process %d)\n", id, now->pid);
     }
-    for (const auto& [id, process] : before) std::printf("broker %d was removed\n", id);
-    std::fflush(stdout);
+    for (const auto& [id, process] : before) std::fprintf(events_, "broker %d was removed\n", id);
+    std::fflush(events_);
 }
 
 void Foreground::stop() const {
     const auto killed = stop_brokers(folders_, std::chrono::steady_clock::now() + stop_patience);
     if (!killed.empty())
-        std::printf("broker %s did not end in time and was killed\n", joined(killed).c_str());
+        std::fprintf(events_, "broker %s did not end in time and was killed\n",
+                     joined(killed).c_str());
 }
 
 }  // namespace cli::local

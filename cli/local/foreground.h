@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include <cstdio>
 #include "cli/local/cluster.h"
 #include "cli/terminal/signals.h"
 
@@ -12,18 +13,18 @@ namespace cli::local {
 /// `moldau local start`: starts the brokers, and unless detached stays with them until Ctrl-C.
 class Foreground {
   public:
-    Foreground(std::string cluster_path, std::vector<Member> all, bool detach);
+    Foreground(std::string cluster_path, std::vector<Member> all, bool detach, Format);
 
-    /// Returns once every broker serves and tells clients of all of them, and says so to people.
+    /// Returns once every broker serves and tells clients of all of them.
     /// After a failure none of them is left.
     base::Status start(Deadline deadline);
+    void tell_ready() const;
     /// Tells of brokers that end or come back; returns when all were stopped, by a signal to this
     /// process or by `moldau local stop`.
     base::Status watch();
 
   private:
     base::Status start_each(Deadline deadline);
-    void tell_ready() const;
     void stop() const;
     void refresh_folders();
     void tell_changes();
@@ -33,6 +34,7 @@ class Foreground {
     std::vector<Member> all_;
     std::vector<BrokerFolder> folders_;  // as last seen: brokers are added and removed
     bool detach_;
+    std::FILE* events_;  // standard error if standard output is for JSON
     std::map<int32_t, std::optional<Process>> seen_;  // by broker
 };
 

@@ -19,6 +19,7 @@
 
 extern "C" {  // glibc 2.36 leaves it out of this header
 #include <sys/pidfd.h>
+#include <filesystem>
 }
 
 namespace cli::local {
@@ -54,6 +55,18 @@ std::optional<Stat> read_stat(pid_t pid) {
     if (fields.size() <= resident) return std::nullopt;
     return Stat{fields[state][0], std::stoll(fields[threads]), std::stoull(fields[start]),
                 std::stoll(fields[resident])};
+}
+
+/// Threads stop one by one; /proc/PID/stat shows only the first.
+bool all_threads_stopped(pid_t pid) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator task("/proc/" + std::to_string(pid) + "/task", error),
+         end;
+         !error && task != end; task.increment(error))
+        if (const auto stat = read_stat(std::stoi(task->path().filename().string()));
+            stat && stat->state != 'T')
+            return false;
+    return true;
 }
 
 /// A descriptor that stands for the process; not open if it is gone.
@@ -162,7 +175,7 @@ bool wait_until_gone(const Process& process, std::chrono::steady_clock::time_poi
 
 bool wait_until_paused(const Process& process, std::chrono::steady_clock::time_point deadline) {
     for (auto now = look(process); now; now = look(process)) {
-        if (now->paused) return true;
+        if (now->paused && all_threads_stopped(process.pid)) return true;
         if (std::chrono::steady_clock::now() >= deadline) break;
         std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/text_file.h"
+#include "cli/local/properties.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
 #include "config/server_properties.h"
@@ -58,8 +59,20 @@ base::Status Security::write_client_settings() const {
     return write_file(client_path(), text, secret_mode);
 }
 
+base::Status Security::rebase_client_settings() const {
+    ASSIGN_OR_RETURN(const std::string text, base::read_text_file(client_path()));
+    const std::string trusted = property_value(text, "ssl.truststore.location");
+    const std::string origin = trusted.substr(0, trusted.rfind('/'));
+    const bool is_generated =
+        trusted == Authority::trust_path(origin) &&
+        property_value(text, "ssl.keystore.location") == Security(origin).admin_path();
+    if (origin == path_ || !is_generated) return base::ok();
+    return write_file(client_path(), rebase_paths(text, origin, path_), secret_mode);
+}
+
 base::Status Security::enable() const {
     if (!std::filesystem::exists(client_path())) RETURN_IF_ERROR(write_client_settings());
+    RETURN_IF_ERROR(rebase_client_settings());
     if (!std::filesystem::exists(token_key_path()))
         RETURN_IF_ERROR(
             write_file(token_key_path(), kafka_client::random_secret() + "\n", secret_mode));

@@ -41,6 +41,8 @@ class Security {
     std::string token_key_path() const { return path_ + "/token.key"; }
     base::Result<std::string> first_password() const;
     base::Status write_client_settings() const;
+    /// After the cluster's directory was moved or copied.
+    base::Status rebase_client_settings() const;
 
     std::string path_;
 };

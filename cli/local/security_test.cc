@@ -64,7 +64,7 @@ TEST_F(SecurityTest, KeepsExistingFiles) {
 TEST_F(SecurityTest, SecretsArePrivateAndNotInOptions) {
     ASSERT_TRUE(security_.enable().ok());
     const BrokerFolder folder(path_, 0);
-    ASSERT_TRUE(folder.prepare(true).ok());
+    ASSERT_TRUE(folder.prepare().ok());
     const auto options = security_.broker_options(folder);
     ASSERT_TRUE(options.ok()) << options.status();
     EXPECT_THAT(*options, Contains("super.users=User:admin;User:CN=admin;User:CN=moldau-node"));

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cli/schemas/schema_file.h"
+#include "cli/terminal/shell_quote.h"
 #include "registry/core/subject.h"
 #include "registry/formats/frame.h"
 #include "registry/remote/loader.h"
@@ -31,7 +32,8 @@ base::Result<int32_t> find_chosen_id(RegistryClient& client, const SchemaChoice&
     if (found.ok()) return found->id;
     if (!absl::IsNotFound(found.status())) return found.status();
     return base::not_found(base::message(found.status()) +
-                           "\nTo register a schema: moldau schema register " + subject + " FILE");
+                           "\nTo register a schema: moldau schema register " +
+                           shell_quoted(subject) + " FILE");
 }
 
 }  // namespace

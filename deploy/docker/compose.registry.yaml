@@ -1,4 +1,4 @@
-# With compose.yaml: the schema registry at http://localhost:8081, 8082 and 8083.
+# With compose.yaml: the schema registry at http://localhost:8081, 8182 and 8183.
 #
 #     podman-compose -f deploy/docker/compose.yaml -f deploy/docker/compose.registry.yaml up -d
 #
@@ -8,8 +8,8 @@ services:
     environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: ":8081"}
     ports: ["127.0.0.1:8081:8081"]
   moldau-1:
-    environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: ":8082"}
-    ports: ["127.0.0.1:8082:8082"]
+    environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: ":8182"}
+    ports: ["127.0.0.1:8182:8182"]
   moldau-2:
-    environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: ":8083"}
-    ports: ["127.0.0.1:8083:8083"]
+    environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: ":8183"}
+    ports: ["127.0.0.1:8183:8183"]

@@ -1,4 +1,4 @@
-# With compose.secure.yaml: the schema registry at https://localhost:8081, 8082 and 8083, with TLS and authentication.
+# With compose.secure.yaml: the schema registry at https://localhost:8081, 8182 and 8183, with TLS and authentication.
 #
 #     podman-compose -f deploy/docker/compose.secure.yaml -f deploy/docker/compose.secure-registry.yaml up -d
 #
@@ -8,8 +8,8 @@ services:
     environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: "https://:8081"}
     ports: ["127.0.0.1:8081:8081"]
   moldau-1:
-    environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: "https://:8082"}
-    ports: ["127.0.0.1:8082:8082"]
+    environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: "https://:8182"}
+    ports: ["127.0.0.1:8182:8182"]
   moldau-2:
-    environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: "https://:8083"}
-    ports: ["127.0.0.1:8083:8083"]
+    environment: {KAFKA_SCHEMA_REGISTRY_LISTENER: "https://:8183"}
+    ports: ["127.0.0.1:8183:8183"]

@@ -4,9 +4,9 @@
 #include <random>
 
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_replace.h"
 #include "base/text_file.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/shell_quote.h"
 #include "lab/cluster/controllers.h"
 #include "lab/commands/lab.h"
 #include "lab/faults/packets.h"
@@ -40,14 +40,6 @@ base::Result<Scenario> read_scenario(const std::string& name) {
     auto scenario = parse_scenario(fs::path(name).stem().string(), *text);
     if (!scenario.ok()) return base::invalid(name + ", " + base::message(scenario.status()));
     return scenario;
-}
-
-/// Quotes a word for a shell.
-std::string shell_quoted(const std::string& word) {
-    constexpr std::string_view plain =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:,=@%+";
-    if (!word.empty() && word.find_first_not_of(plain) == std::string::npos) return word;
-    return "'" + absl::StrReplaceAll(word, {{"'", "'\\''"}}) + "'";
 }
 
 constexpr const char* native_client = "native";
@@ -128,7 +120,7 @@ struct RunCommand {
     std::string command(uint64_t run_seed) const {
         std::string out = "moldau lab run";
         const auto add = [&](const std::string& option, const std::string& value) {
-            if (!value.empty()) out += " " + option + " " + shell_quoted(value);
+            if (!value.empty()) out += " " + option + " " + cli::shell_quoted(value);
         };
         add("--seed", std::to_string(run_seed));
         if (faults.empty()) add("--scenario", scenario);

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
-#include <random>
 #include <thread>
 
 #include "base/file.h"
 #include "cli/local/faults.h"
+#include "cli/local/port_claim.h"
 #include "cli/local/security.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
@@ -130,27 +130,8 @@ std::vector<Watch::Broker> LocalCluster::spares() const {
     return out;
 }
 
-/// The ports lie below the kernel's ephemeral range, even with 10,000 added for controllers. They
-/// also avoid the ports of the tests, whose brokers may be down temporarily. The first port is
-/// random, so that two runs can start concurrently.
-base::Status LocalCluster::choose_ports() {
-    constexpr uint16_t first = 13'000, last = 20'900;
-    std::mt19937 random(std::random_device{}());
-    base::Status startable;
-    for (int attempt = 0; attempt < 50; ++attempt) {
-        auto port = static_cast<uint16_t>(first + random() % (last - first));
-        for (cli::local::Member& one : members_) {
-            one.settings.port = port++;
-            one.settings.controller_port = cli::local::controller_port(one.settings.port);
-        }
-        startable = cli::local::can_start(members_);
-        if (!absl::IsAlreadyExists(startable)) return startable;
-    }
-    return startable;
-}
-
 base::Status LocalCluster::start_all() {
-    RETURN_IF_ERROR(choose_ports());
+    ASSIGN_OR_RETURN(const auto ports, cli::local::PortClaim::assign_free_ports(members_));
     clients_.bootstrap = addresses(members_, &cli::local::LaunchSettings::port);
     std::error_code error;
     fs::create_directories(path_, error);
@@ -163,7 +144,7 @@ base::Status LocalCluster::start_all() {
     for (cli::local::Member& one : members_) {
         const int32_t id = one.folder.id();
         if (setup_.disk_faults) {
-            RETURN_IF_ERROR(one.folder.prepare(members_.size() == 1, one.settings.controller));
+            RETURN_IF_ERROR(one.folder.prepare(one.settings.controller));
             RETURN_IF_ERROR(note_all_safe(notes(id), one.folder.data_path()));
         }
         if (setup_.clock_faults) RETURN_IF_ERROR(clock(id).make());

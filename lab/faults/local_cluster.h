@@ -62,7 +62,6 @@ class LocalCluster : public Target {
 
     base::Status dispatch(const ActionRequest&);
     base::Status start_all();
-    base::Status choose_ports();
     base::Result<std::vector<std::string>> environment(int32_t broker) const;
     /// Launches those that are not running, without waiting until they serve.
     base::Status launch(const std::vector<int32_t>& brokers);

@@ -100,7 +100,7 @@ def registry_call(port, path, body=None):
 
 def test_all_three_serve_one_schema_registry(podman, compose):
     registered = podman.call(registry_call, 8081, "/subjects/orders-value/versions", {"schema": '"string"'})
-    for port in (8082, 8083):
+    for port in (8182, 8183):
         assert podman.call(registry_call, port, f"/schemas/ids/{registered['id']}")["schema"] == '"string"'
 
 

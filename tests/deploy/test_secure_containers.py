@@ -60,7 +60,7 @@ def test_clients_are_limited_by_their_acls(podman, tmp_path):
     podman("cp", f"{node}:/etc/moldau/tls/ca.pem", tmp_path / "ca.pem")
     assert podman.call(https_get, "https://localhost:9644/livez", tmp_path / "ca.pem") == b"ok\n"
     with pytest.raises(urllib.error.HTTPError, match="401"):
-        podman.call(https_get, "https://localhost:8082/subjects", tmp_path / "ca.pem")
+        podman.call(https_get, "https://localhost:8182/subjects", tmp_path / "ca.pem")
     client = tmp_path / "client.properties"
     client.write_text(CLIENT.format(authority=tmp_path / "ca.pem", user="billing",
                                     password=created.split("password: ")[1].strip()), encoding="ascii")

@@ -87,7 +87,7 @@ def test_pause_and_resume(cluster):
     cluster.start()
     cluster.produce("test", ["one"])
     cluster.local("pause", 0)
-    wait_until(lambda: cluster.broker()["state"] == "paused", "the broker is paused")
+    assert cluster.broker()["state"] == "paused"
     slow = cluster("topic", "list", "--timeout", "0.5", code=TIMEOUT)
     assert "does not answer" in slow.err
     cluster.local("resume", 0)
@@ -277,7 +277,7 @@ def test_cuts_are_kept_in_a_file(cluster):
 
 def test_usage(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    for wrong in (["start", "--port", "0"], ["start", "--port", "x"], ["kill"], ["fly"], [],
+    for wrong in (["start", "--port", "-1"], ["start", "--port", "x"], ["kill"], ["fly"], [],
                   ["start", "--brokers", "0"], ["start", "--port", "65535", "--brokers", "2"],
                   ["cut", "0", "x"]):
         assert moldau("local", *wrong).code == USAGE, wrong

@@ -10,7 +10,7 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 
 BROKERS = "localhost:9092,localhost:9093,localhost:9094"
 FIRST_URL = "http://localhost:8081"
-ALL_URLS = f"{FIRST_URL},http://localhost:8082,http://localhost:8083"
+ALL_URLS = f"{FIRST_URL},http://localhost:8182,http://localhost:8183"
 CONTEXT = SerializationContext("orders", MessageField.VALUE)
 TIMEOUT_SECONDS = 120
 

@@ -17,11 +17,8 @@ def sizes_by_id(api: SchemaApi) -> dict[int, int]:
 
 
 def isolate(cluster: Cluster, broker: int) -> None:
-    """`local cut` only writes a file, which the brokers notice later."""
     for other in others(broker):
         cluster.local("cut", broker, other)
-    notices = {node: f"simulated network partition from {2 if node == broker else 1} nodes" for node in ALL}
-    wait_until(lambda: all(text in cluster.log(node) for node, text in notices.items()), "the links are cut")
 
 
 def in_sync(cluster: Cluster, to: int) -> list[int]:

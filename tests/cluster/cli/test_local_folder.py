@@ -1,0 +1,176 @@
+"""A local cluster is its folder: commands find it, and it can be moved, copied and grown."""
+
+import concurrent.futures
+import json
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+
+import pytest
+
+from tests.harness.command import ERROR, OK, USAGE, environment, moldau
+from tests.harness.paths import BINARY
+from tests.harness.ports import is_free
+
+# What releases 0.1.0 to 0.3.0 wrote for a single broker.
+RELEASED_PROPERTIES = """process.roles=broker,controller
+node.id=0
+log.dirs={data}
+# One broker holds the only replica of everything.
+default.replication.factor=1
+min.insync.replicas=1
+offsets.topic.replication.factor=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+"""
+
+
+class Project:
+    """A working directory. Its commands name neither --dir nor -b."""
+
+    def __init__(self, path):
+        self.path = path
+        self.folder = path / ".moldau"
+        self.properties = self.folder / "broker-0/server.properties"
+        path.mkdir()
+
+    def __call__(self, command, code=OK, **how):
+        result = moldau(*shlex.split(command), cwd=self.path, **how)
+        assert result.code == code, result
+        return result
+
+    def start(self, options=""):
+        return self(f"local start --detach --port 0 --timeout 120 -o json {options}").json
+
+
+@pytest.fixture
+def project(tmp_path):
+    yield lambda name="my project": Project(tmp_path / name)
+    for folder in tmp_path.glob("*/.moldau"):
+        moldau("local", "stop", "--dir", folder)
+
+
+def ports(rows):
+    return [int(row[key].rsplit(":", 1)[1]) for row in rows for key in ("address", "grpc", "http", "schema_registry")]
+
+
+@pytest.mark.parametrize("released", [False, True])
+def test_a_copied_or_moved_folder_uses_its_own_files(project, released):
+    original, copy, moved = project("original"), project("a copy"), project("moved")
+    before = original.start("--brokers 1 --secure")
+    original("produce orders", stdin="one\n")
+    original("local stop")
+    if released:
+        original.properties.write_text(RELEASED_PROPERTIES.format(data=before[0]["data"]))
+    shutil.copytree(original.folder, copy.folder)
+    assert "moved or copied" in copy("local start 0", code=ERROR).err
+    assert ports(copy.start()) == ports(before)
+    copy("topic delete orders")
+    copy("local stop")
+
+    original.folder.rename(moved.folder)
+    assert ports(moved("local start --detach -o json").json) == ports(before)
+    assert moved("consume orders -e").out == "one\n"
+    assert not original.folder.exists()
+    assert "replication.factor" not in moved.properties.read_text()
+
+
+def test_a_copy_leaves_its_running_original_alone(project):
+    original, copy = project("original"), project("copy")
+    before = original.start("--brokers 1")
+    original("local pause 0")
+    shutil.copytree(original.folder, copy.folder)
+    copy("local stop")
+    assert original("local resume 0 -o json").json[0]["pid"] == before[0]["pid"]
+
+
+def test_a_copy_does_not_share_a_log_directory_outside_the_folder(project, tmp_path):
+    original, copy = project("original"), project("copy")
+    original.properties.parent.mkdir(parents=True)
+    original.properties.write_text(f"node.id=0\nlog.dirs={tmp_path}/disk\n")
+    original.start()
+    original("local stop")
+    shutil.copytree(original.folder, copy.folder)
+    assert f"both would write to {tmp_path}/disk" in copy("local start --detach", code=ERROR).err
+    assert "comma" in copy("local start --detach --port 0 --dir a,b", code=USAGE).err
+
+
+def test_clusters_that_start_at_once_get_different_ports(project):
+    projects = [project(str(i)) for i in range(3)]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        taken = [port for rows in pool.map(lambda p: p.start("--brokers 1"), projects) for port in ports(rows)]
+    assert len(set(taken)) == 12 and not any(map(is_free, taken))
+
+
+def test_faults_are_in_effect_on_return_and_commands_find_the_live_brokers(project):
+    run = project()
+    started = run.start()
+    assert [list(row) for row in started] == [list(row) for row in run("local status -o json").json]
+    run("topic create test")
+
+    def applied():
+        logs = [(run.folder / f"broker-{broker}/broker.log").read_text() for broker in range(3)]
+        return [int(re.findall(r"simulated network partition from (\d)", log)[-1]) for log in logs]
+    assert [row["cut_from"] for row in run("local cut 0 1 -o json").json] == [[1], [0], []]
+    assert applied() == [1, 1, 0]
+    assert run("local pause 0 -o json").json[0]["state"] == "paused"
+    run("local heal")
+    assert applied() == [1, 0, 0]
+    run("local resume 0")
+    assert applied() == [0, 0, 0]
+
+    assert run("local kill 0 -o json").json[0]["state"] == "stopped"
+    run("produce test", stdin="alive\n")
+    assert run("consume test -e").out == "alive\n"
+    run("topic list", env={"MOLDAU_BROKERS": started[0]["address"]}, code=ERROR)
+    assert ports(run("local start 0 -o json").json) == ports(started)
+
+
+def test_one_broker_grows_to_three(project):
+    run = project()
+    run.start("--brokers 1")
+    run("topic create before")
+    assert "keep a single replica: before." in run("local add 2").err
+    run("topic create after")
+    assert len(run("topic describe after -o json").json[0]["partitions"][0]["replicas"]) == 3
+
+
+def test_the_registry_leaves_the_port_of_kafka_connect_free(project):
+    if not all(map(is_free, (9094, 19094, 9646, 8183))):
+        pytest.skip("the default ports of broker 2 are taken")
+    row, = project()("local start --detach --brokers 1 --port 9094 -o json").json
+    assert row["schema_registry"] == "http://localhost:8183"
+
+
+def test_printed_commands_can_be_pasted(project):
+    run = project("ann's project")
+    out = moldau("local", "start", "--detach", "--brokers=1", "--port=0", "--secure", "--dir", run.folder).out
+    for label in "try", "stop":
+        command = re.search(rf"^  {label} +(.*)", out, re.MULTILINE)[1]
+        subprocess.run(["sh", "-c", command], input=b"pasted\n", env=environment(), check=True)
+    assert run("local status -o json").json[0]["state"] == "stopped"
+
+
+def test_logs(project):
+    run = project()
+    first, second, third = (f"2026-01-01 00:00:0{i}.000 info event" for i in range(3))
+    for broker, text in enumerate((f"{first}\nmore\n{third}\n", f"{second}\nunfin")):
+        log = run.folder / f"broker-{broker}/broker.log"
+        log.parent.mkdir(parents=True)
+        log.write_text(text)
+    assert run("local logs").out.splitlines() == [
+        f"broker-0 | {first}", "broker-0 | more", f"broker-1 | {second}", f"broker-0 | {third}"]
+    assert run("local logs 0 --tail 1").out == f"{third}\n"
+    assert "no broker 2" in run("local logs 2", code=ERROR).err
+    with subprocess.Popen([BINARY, "local", "logs", "1", "-f", "-o", "json"], cwd=run.path,
+                          stdout=subprocess.PIPE) as following:
+        try:
+            assert json.loads(following.stdout.readline()) == {"broker": 1, "line": second}
+            with log.open("a") as file:
+                file.write("ished\n")
+            assert json.loads(following.stdout.readline())["line"] == "unfinished"
+        finally:
+            following.send_signal(signal.SIGTERM)
+    assert following.returncode == OK
