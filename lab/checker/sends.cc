@@ -37,6 +37,8 @@ void acknowledge(Trace& trace, const Event& e, Sent& sent) {
     sent.offset = e.offset;
     ++partition.acknowledged;
     end_wait(partition, e.time_ns);
+    if (partition.acknowledged == 1 && !partition.gaps.empty())
+        partition.gaps.back().initial = true;
     if (e.offset < 0) return;
     if (e.offset <= before)
         trace.found(Anomaly::real_time_reorder, e,

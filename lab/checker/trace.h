@@ -53,6 +53,7 @@ struct Skip {
 struct Gap {
     int64_t from_ns = 0;
     int64_t length_ns = 0;
+    bool initial = false;  // it ended with the partition's first acknowledgement
 };
 
 /// What is known of a partition so far.

@@ -19,7 +19,8 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Cause, {{Cause::unknown, "unknown"},
                                      {Cause::fault, "fault"},
                                      {Cause::leader_change, "leader_change"},
                                      {Cause::machine, "machine"},
-                                     {Cause::jitter, "jitter"}})
+                                     {Cause::jitter, "jitter"},
+                                     {Cause::start_up, "start_up"}})
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Step, kind, text, detail, brokers, from, until,
                                                 healed, back)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Leadership, at, leader, epoch, isr)

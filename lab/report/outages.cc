@@ -48,7 +48,8 @@ double baseline_seconds(const Run& run) {
     std::vector<double> lengths;
     for (const PartitionRun& partition : run.partitions)
         for (const Outage& outage : partition.outages)
-            if (outage.from + outage.seconds < until) lengths.push_back(outage.seconds);
+            if (outage.cause != Cause::start_up && outage.from + outage.seconds < until)
+                lengths.push_back(outage.seconds);
     return percentile(std::move(lengths), 0.5);
 }
 
@@ -84,6 +85,7 @@ class Attribution {
     Cause cause_of(const PartitionRun& partition, const Outage& outage) const {
         const bool during_fault = std::ranges::any_of(
             faults_, [&](const Interval& one) { return overlap_seconds(outage, one) > 0; });
+        if (outage.cause == Cause::start_up && !during_fault) return Cause::start_up;
         const Changes changes = changes_during(partition, outage);
         if (during_fault && (changes.new_leader || changes.smaller_isr)) return Cause::fault;
         if (changes.new_leader && outage.seconds < always_notable_seconds)
@@ -157,6 +159,8 @@ std::string_view cause_text(Cause cause) {
             return "the lab's machine was overloaded";
         case Cause::jitter:
             return "no longer than is usual here";
+        case Cause::start_up:
+            return "the clients were starting";
         case Cause::unknown:
             break;
     }

@@ -12,6 +12,7 @@ double recovered_at(const Run&, const Step& fault);
 Interval fault_interval(const Run&, const Step& fault);
 
 /// Sets the cause of every outage, from the faults, the leader changes and the machine's state.
+/// One that is marked as start_up stays so, unless it overlaps a fault.
 void attribute_outages(Run&);
 
 /// Whether the report shows it as an outage; the others are shown as pauses.

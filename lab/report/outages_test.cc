@@ -81,6 +81,16 @@ TEST_F(OutagesTest, ALongOutageWithoutAFaultIsNotExplainedAway) {
     EXPECT_EQ(cause(33, 5), Cause::unknown) << "the lab itself got to run all the while";
 }
 
+TEST_F(OutagesTest, TheStartUpIsNoOutageUnlessItOverlapsAFault) {
+    run_.partitions[0].outages = {{0, 3, Cause::start_up}};
+    EXPECT_EQ(cause(15, 0.6), Cause::fault) << "nor is it the baseline";
+    EXPECT_EQ(longest_outage(run_).outage.seconds, 0.6);
+    EXPECT_THAT(outages_text(run_, Cause::start_up), HasSubstr("1 pause of 3.00 s"));
+    run_.partitions[0].outages[0].seconds = 11;
+    attribute_outages(run_);
+    EXPECT_EQ(longest_outage(run_).outage.seconds, 11);
+}
+
 TEST_F(OutagesTest, TheSummaryIsSelfContained) {
     run_.machine.saturated = {{0, 9}};
     for (const double from : {1, 2, 10}) cause(from, 0.2);

@@ -38,6 +38,7 @@ enum class Cause : uint8_t {
     leader_change,  // without a fault, such as back to the preferred replica
     machine,        // the lab's machine was overloaded
     jitter,         // no longer than is usual in this run
+    start_up,       // until the partition's first acknowledgement, without a fault
 };
 
 /// A period without any acknowledgement, although records were pending.

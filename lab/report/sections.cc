@@ -130,7 +130,7 @@ Html counts_row(const PartitionRun& one) {
         "<td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>\n",
         one.name, count_text(one.sent), count_text(one.acknowledged), count_text(one.refused),
         count_text(one.in_doubt), count_text(one.read), outages, one.outages.size() - outages,
-        one.outages.empty() ? "none" : time_text(longest_outage(one).seconds));
+        longest_outage(one).seconds == 0 ? "none" : time_text(longest_outage(one).seconds));
 }
 
 Html violation_row(const Violation& one) {

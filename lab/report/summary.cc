@@ -60,6 +60,8 @@ std::string reason_text(const Run& run, Cause cause) {
                    "preferred replica.";
         case Cause::jitter:
             return " can be put down to the usual delays of networks and disks.";
+        case Cause::start_up:
+            return " came before the first acknowledgement, while the clients were starting.";
         case Cause::unknown:
             break;
     }
@@ -102,7 +104,8 @@ std::vector<std::string> summary(const Run& run) {
             out.push_back(fault_text(run, step, run.faults[faults++]));
     if (faults < run.faults.size())
         out.push_back(counted_text(run.faults.size() - faults, "more fault") + " followed.");
-    for (const Cause cause : {Cause::unknown, Cause::machine, Cause::leader_change, Cause::jitter})
+    for (const Cause cause :
+         {Cause::unknown, Cause::machine, Cause::leader_change, Cause::jitter, Cause::start_up})
         if (std::string text = outages_text(run, cause); !text.empty())
             out.push_back(std::move(text));
     return out;

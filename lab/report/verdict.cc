@@ -63,14 +63,16 @@ uint64_t acknowledged(const Run& run) {
 LongestOutage longest_outage(const Run& run) {
     LongestOutage out;
     for (const PartitionRun& partition : run.partitions)
-        for (const Outage& outage : partition.outages)
-            if (outage.seconds > out.outage.seconds) out = {&partition, outage};
+        if (const Outage outage = longest_outage(partition); outage.seconds > out.outage.seconds)
+            out = {&partition, outage};
     return out;
 }
 
 Outage longest_outage(const PartitionRun& partition) {
-    const auto longest = std::ranges::max_element(partition.outages, {}, &Outage::seconds);
-    return longest == partition.outages.end() ? Outage{} : *longest;
+    Outage out;
+    for (const Outage& outage : partition.outages)
+        if (outage.cause != Cause::start_up && outage.seconds > out.seconds) out = outage;
+    return out;
 }
 
 std::string_view verdict_text(Verdict verdict) {

@@ -16,7 +16,7 @@ std::string_view verdict_text(Verdict);
 std::string sentence(const Violation&);
 
 uint64_t acknowledged(const Run&);
-/// The longest outage of any partition. `partition` is null if none stalled.
+/// The longest outage of any partition after start-up. `partition` is null if none stalled.
 struct LongestOutage {
     const PartitionRun* partition = nullptr;
     Outage outage;

@@ -67,7 +67,8 @@ class ResultsBuilder {
         }
         if (!out.leaderships.empty()) out.leaderships.front().at = 0;
         for (const Gap& gap : seen.gaps)
-            out.outages.push_back({seconds(gap.from_ns), static_cast<double>(gap.length_ns) / 1e9});
+            out.outages.push_back({seconds(gap.from_ns), static_cast<double>(gap.length_ns) / 1e9,
+                                   gap.initial ? Cause::start_up : Cause::unknown});
         return out;
     }
 
