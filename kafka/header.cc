@@ -37,6 +37,15 @@ base::Result<std::optional<std::string>> take_client_id(base::View& in) {
     return id;
 }
 
+/// Names the client, if the header has an id, so that the operator can find the program.
+base::Status unsupported_request(const std::string& reason, base::View frame) {
+    constexpr size_t max_shown = 100;
+    frame = frame.subspan(fixed_head);
+    const auto id = take_client_id(frame).value_or(std::nullopt);
+    if (!id) return base::invalid(reason);
+    return base::invalid(absl::StrCat("client '", id->substr(0, max_shown), "': ", reason));
+}
+
 std::byte* put_size(Encoded& frame) {
     const size_t size = frame.size() - frame_size_bytes;
     CHECK(size <= std::numeric_limits<int32_t>::max());
@@ -55,12 +64,15 @@ base::Result<Request> read_request(base::View frame, const Api* (*find)(int16_t 
     const Version version = request.header.api_version;
     request.api = find(request.header.api_key);
     if (request.api == nullptr)
-        return base::invalid(absl::StrCat("unknown API key ", request.header.api_key));
+        return unsupported_request(absl::StrCat("unknown API key ", request.header.api_key), frame);
     request.version_served = request.api->versions.has(version);
     if (!request.version_served && request.api->key != ApiKey::api_versions) {
         const auto name = request.api->name;
-        return base::invalid(absl::StrCat(absl::string_view(name.data(), name.size()), " version ",
-                                          version, " is not supported"));
+        return unsupported_request(
+            absl::StrCat(absl::string_view(name.data(), name.size()), " version ", version,
+                         " is not supported, only ", request.api->versions.from, " to ",
+                         request.api->versions.to),
+            frame);
     }
     frame = frame.subspan(fixed_head);
     ASSIGN_OR_RETURN(request.header.client_id, take_client_id(frame));

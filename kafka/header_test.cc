@@ -99,18 +99,19 @@ TEST(Header, RefusesUnknownKeysAndVersions) {
         return error_of(body_of(frame));
     };
     EXPECT_EQ(with(12, 0), "ok");
-    EXPECT_EQ(with(12, 5), "Heartbeat version 5 is not supported");
-    EXPECT_EQ(with(12, -1), "Heartbeat version -1 is not supported");
-    EXPECT_EQ(with(4, 0), "unknown API key 4");
-    EXPECT_EQ(with(-1, 0), "unknown API key -1");
-    EXPECT_EQ(with(32767, 0), "unknown API key 32767");
+    EXPECT_EQ(with(12, 5), "client 'c': Heartbeat version 5 is not supported, only 0 to 4");
+    EXPECT_EQ(with(12, -1), "client 'c': Heartbeat version -1 is not supported, only 0 to 4");
+    EXPECT_EQ(with(4, 0), "client 'c': unknown API key 4");
+    EXPECT_EQ(with(-1, 0), "client 'c': unknown API key -1");
+    EXPECT_EQ(with(32767, 0), "client 'c': unknown API key 32767");
     for (int16_t v = 0; v <= 2; ++v)
-        EXPECT_EQ(with(0, v), "Produce version " + std::to_string(v) + " is not supported");
+        EXPECT_TRUE(with(0, v).starts_with("client 'c': Produce version " + std::to_string(v) +
+                                           " is not supported, only 3 to "));
 }
 
 TEST(Header, RefusesWhatIsKnownButNotServed) {
     const Encoded frame = encode_request(5, "c", AlterPartitionRequest{}, 3);
-    EXPECT_EQ(error_of(body_of(frame)), "unknown API key 56");
+    EXPECT_EQ(error_of(body_of(frame)), "client 'c': unknown API key 56");
     const auto request = read_request(body_of(frame), find_known_api);
     ASSERT_TRUE(request.ok()) << request.status();
     EXPECT_EQ(request->api->name, "AlterPartition");
