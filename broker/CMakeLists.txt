@@ -10,7 +10,7 @@ moldau_embed(console_files broker::console
 moldau_library(broker
     SOURCES
         audit/queue.cc audit/trail.cc
-        console/scan.cc console/text_search.cc
+        console/scan.cc console/search_decoder.cc console/text_search.cc
         handlers/add_to_txn.cc handlers/end_txn.cc handlers/fetch.cc handlers/find_coordinator.cc handlers/groups.cc
         handlers/init_producer_id.cc handlers/list_offsets.cc handlers/metadata.cc handlers/offset_fetch.cc
         handlers/offset_for_leader_epoch.cc handlers/offsets.cc handlers/produce.cc handlers/producer_ids.cc

@@ -4,6 +4,8 @@
 #include <cctype>
 #include <set>
 
+#include "absl/strings/str_join.h"
+#include "base/contains.h"
 #include "broker/monitor/cluster_json.h"
 #include "io/host.h"
 #include "metadata/broker_flags.h"
@@ -20,6 +22,8 @@ using metadata::Partition;
 using metadata::PartitionState;
 
 using Ids = std::set<BrokerId>;
+
+constexpr size_t kMaxNamedPartitions = 3;
 
 /// The partition counts of one broker.
 struct BrokerLoad {
@@ -39,8 +43,10 @@ struct Totals {
     Ids awaited;                     // brokers that could lead the offline partitions
     bool can_elect_unclean = false;  // an unclean election would give some of them a leader
     size_t offline_replicas = 0;
-    std::string first_offline_replica;  // "orders-3 on broker 2"
-    Ids out_of_sync_brokers;            // of under-replicated partitions
+    std::string first_offline_replica;              // "orders-3 on broker 2"
+    Ids out_of_sync_brokers;                        // of under-replicated partitions
+    std::vector<std::string> single_replica_names;  // the first few
+    size_t displaced_leaders = 0;  // partitions whose preferred replica could lead, but does not
     std::map<BrokerId, BrokerLoad> loads;
 };
 
@@ -68,12 +74,22 @@ void add_to_totals(const Partition& p, const PartitionState& state, Totals& out)
     }
 }
 
+bool awaits_preferred_leader(const Image& image, const Partition& p) {
+    const BrokerId preferred = p.replicas.front();
+    return p.leader != preferred && !p.is_reassigning() && base::contains(p.isr, preferred) &&
+           !metadata::drained(image, preferred) && !metadata::leaving(image, preferred);
+}
+
 Totals compute_totals(const Image& image, const config::Configs& static_configs) {
     Totals out;
     const metadata::PartitionStates states(image, static_configs);
     for (const auto& [name, topic] : image.topics())
         for (const auto& p : topic->partitions) {
-            add_to_totals(*p, states.of(*topic, *p), out);
+            const PartitionState state = states.of(*topic, *p);
+            add_to_totals(*p, state, out);
+            if (!state.offline && awaits_preferred_leader(image, *p)) ++out.displaced_leaders;
+            if (p->replicas.size() == 1 && out.single_replica_names.size() < kMaxNamedPartitions)
+                out.single_replica_names.push_back(fmt::format("{}-{}", name, p->index));
             for (const auto id : p->replicas)
                 if ((p->is_offline(id) || p->is_corrupt(id)) && out.offline_replicas++ == 0)
                     out.first_offline_replica =
@@ -226,9 +242,11 @@ Json problems(const Image& image, const Totals& totals, const ControllerContact&
                  "To see how far: moldau partition status --watch", "");
     add_broker_notes(image, out);
     if (totals.single_replica > 0 && image.brokers().size() > 1)
-        out.note(partition_phrase(totals.single_replica, "has", "have") + " a single replica.",
-                 "Nobody can take over if its broker dies. To give it more: moldau partition move "
-                 "TOPIC:PARTITION --to ID,ID,ID",
+        out.note(partition_phrase(totals.single_replica, "has", "have") + " a single replica" +
+                     (totals.single_replica > kMaxNamedPartitions ? ", among them " : ": ") +
+                     absl::StrJoin(totals.single_replica_names, ", ") + ".",
+                 "No other broker can take over if its broker dies. To add replicas: moldau topic "
+                 "alter TOPIC -r COUNT",
                  "");
     return out.release();
 }
@@ -260,6 +278,7 @@ http::Response overview(const Image& image, const config::Configs& static_config
          {"stale", contact.stale()},
          {"topics", image.topics().size()},
          {"partitions", totals.partitions},
+         {"displaced_leaders", totals.displaced_leaders},
          {"problems", problems(image, totals, contact)},
          {"brokers", std::move(rows)}});
 }

@@ -81,11 +81,13 @@ base::Status scan_batch(const kafka::BatchView& batch, ScanRange& range, Scan& s
     while (reader.next() && reader.record().offset < range.end) {
         const auto& record = reader.record();
         if (record.offset < range.next) continue;
-        stopped = scan.is_finished(range) || scan.budget_used();
+        stopped = !scan.can_advance(range);
         if (stopped) break;
+        const bool matches = scan.filter.matches(record);
+        if (scan.filter.needs_schema()) return base::ok();
         range.next = record.offset + 1;
         ++scan.scanned;
-        if (!scan.filter.matches(record)) continue;
+        if (!matches) continue;
         auto message = copy_record(record, scan.limits);
         message.transactional = batch.transactional();
         keep_match(std::move(message), range, scan);
@@ -107,7 +109,7 @@ base::Status scan_partition(const FetchedPartition& fetched, ScanRange& range, S
     kafka::AbortedBatches<AbortedTransaction> aborted{transactions};
     base::View bytes = fetched.records ? fetched.records->bytes() : base::View();
     while (const auto batch = kafka::take_batch(bytes)) {
-        if (scan.is_finished(range) || scan.budget_used()) break;
+        if (!scan.can_advance(range)) break;
         const bool hidden = aborted.contains(*batch) || batch->control();
         if (batch->next_offset() <= range.next) continue;
         if (hidden) range.next = std::min(batch->next_offset(), range.end);
@@ -145,8 +147,19 @@ class ScanRun : public std::enable_shared_from_this<ScanRun> {
   private:
     void resume() {
         const bool timed_out = io::monotonic_clock() - started_ > kScanTimeoutMs;
-        if (timed_out || scan_.budget_used()) done_(std::move(scan_));
+        // The next scan would need the same schema, so this one must get past its first record.
+        if (scan_.filter.needs_schema() && (!timed_out || scan_.scanned == 0)) load_schema();
+        else if (timed_out || scan_.budget_used()) done_(std::move(scan_));
         else fetch();
+    }
+
+    void load_schema() {
+        auto* decoder = scan_.filter.keys.missing() ? &scan_.filter.keys : &scan_.filter.values;
+        session_.schemas().parse({*decoder->missing()},
+                                 [self = shared_from_this(), decoder](const ParsedSchemas& parsed) {
+                                     decoder->add(parsed.begin()->second);
+                                     self->fetch();
+                                 });
     }
 
     /// The unfinished ranges that have the same leader as the first of them.
@@ -184,9 +197,11 @@ class ScanRun : public std::enable_shared_from_this<ScanRun> {
 
 }  // namespace
 
-bool MessageFilter::matches(const kafka::Record& record) const {
+bool MessageFilter::matches(const kafka::Record& record) {
     if (since && record.timestamp < *since) return false;
-    if (key && (!record.key || base::as_text(*record.key) != *key)) return false;
+    if (key &&
+        (!record.key || (base::as_text(*record.key) != *key && keys.decode(*record.key) != key)))
+        return false;
     if (!text) return true;
     const auto searched = [this](Part candidate) { return part == Part::any || part == candidate; };
     const auto found = [this](const std::optional<base::View>& bytes) {
@@ -197,10 +212,19 @@ bool MessageFilter::matches(const kafka::Record& record) const {
     if (searched(Part::headers))
         for (const auto& header : record.headers)
             if (text->found_in(header.key) || found(header.value)) return true;
-    return false;
+    const auto found_decoded = [this](const std::optional<base::View>& bytes,
+                                      SearchDecoder& decoder) {
+        const auto json = bytes ? decoder.decode(*bytes) : std::nullopt;
+        return json && text->found_in(*json);
+    };
+    return (searched(Part::value) && found_decoded(record.value, values)) ||
+           (searched(Part::key) && found_decoded(record.key, keys));
 }
 
 bool Scan::budget_used() const {
+    const size_t decoded_bytes = filter.keys.decoded_bytes() + filter.values.decoded_bytes();
+    // The first record may be decoded again once a schema is loaded.
+    if (scanned > 0 && decoded_bytes >= kMaxScannedBytes) return true;
     return scanned >= kMaxScannedRecords || scanned_bytes >= kMaxScannedBytes ||
            kept_bytes >= kMaxKeptBytes;
 }
@@ -208,6 +232,10 @@ bool Scan::budget_used() const {
 bool Scan::is_finished(const ScanRange& range) const {
     return !range.error.ok() || range.next >= range.end ||
            (!keep_last && range.messages.size() >= limit);
+}
+
+bool Scan::can_advance(const ScanRange& range) const {
+    return !is_finished(range) && !budget_used() && !filter.needs_schema();
 }
 
 void apply_fetch(const kafka::FetchResponse& response, Scan& scan) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/function.h"
+#include "broker/console/search_decoder.h"
 #include "broker/console/session.h"
 #include "broker/console/text_search.h"
 #include "kafka/messages/fetch.h"
@@ -50,7 +51,13 @@ struct MessageFilter {
     Part part = Part::any;  // where `text` is searched
     std::optional<base::TimestampMs> since;
 
-    bool matches(const kafka::Record&) const;
+    SearchDecoder keys = {};
+    SearchDecoder values = {};
+
+    /// Compares the stored bytes, and their JSON if they have a schema. The result is not final
+    /// while needs_schema().
+    bool matches(const kafka::Record&);
+    bool needs_schema() const { return keys.missing() || values.missing(); }
 };
 
 /// The offsets from `next` up to `end` of one partition, and the matches before `next`.
@@ -81,6 +88,7 @@ struct Scan {
 
     bool budget_used() const;
     bool is_finished(const ScanRange&) const;
+    bool can_advance(const ScanRange&) const;
 };
 
 /// Advances the ranges by a response to a fetch from their `next`.

@@ -1,13 +1,15 @@
-// Small charts of the last hour. Where a value is unknown, the line has a gap.
+// Small charts of up to an hour. Where a value is unknown, the line has a gap.
 import { getJson } from "./api.js";
 import { bytes, el, number, svg, time } from "./dom.js";
 
-const hourMs = 3600e3;
+const minuteMs = 60e3;
 const width = 1000;
 const height = 100;
 
-const x = (agoMs) => Math.round(width * Math.max(0, 1 - agoMs / hourMs));
 const compact = new Intl.NumberFormat(undefined, { notation: "compact", maximumSignificantDigits: 3 });
+
+/** The length of the time axis: the whole minutes that the samples cover. */
+const spanMinutes = ({ points }) => Math.min(60, Math.max(1, Math.ceil((points[0]?.ago_ms ?? 0) / minuteMs)));
 
 /** The top of the axis: 1, 2 or 5 times a power of ten. */
 function ceiling(max) {
@@ -29,6 +31,7 @@ function runs({ points, interval_ms: interval }, key) {
 
 function plot(data, { lines, knownBy, minTop }) {
   const top = ceiling(Math.max(minTop, ...lines.flatMap(([key]) => data.points.map((point) => point[key] ?? 0))));
+  const x = (agoMs) => Math.round(width * Math.max(0, 1 - agoMs / (spanMinutes(data) * minuteMs)));
   const y = (value) => (height * (1 - value / top)).toFixed(1);
   const known = runs(data, knownBy).map((run) => [x(run[0].ago_ms + data.interval_ms / 2), x(Math.max(0, run.at(-1).ago_ms - data.interval_ms))]);
   // "h0" makes a run of one point a dot.
@@ -49,6 +52,7 @@ function pointAt({ points, interval_ms: interval }, agoMs) {
  */
 function chart(data, spec) {
   const { title, source, lines, format, knownBy, absent } = spec;
+  const minutes = spanMinutes(data);
   const received = Date.now();
   const value = (point, key) => (!point || point[knownBy] === null ? "no data" : point[key] === null ? absent : format(point[key]));
   const values = (point) => lines.map(([key, name], i) => el("span", { class: `line-${i}` }, `${name} `, el("strong", {}, value(point, key))));
@@ -57,7 +61,7 @@ function chart(data, spec) {
   const now = el("span", {}, "now");
   const hover = (event) => {
     const box = event.currentTarget.getBoundingClientRect();
-    const agoMs = (hourMs * (box.right - event.clientX)) / box.width;
+    const agoMs = (minutes * minuteMs * (box.right - event.clientX)) / box.width;
     const point = pointAt(data, agoMs);
     legend.replaceChildren(...values(point));
     now.replaceChildren(time(received - (point?.ago_ms ?? agoMs)));
@@ -70,7 +74,7 @@ function chart(data, spec) {
   return el("figure", { class: "panel chart" },
     el("h2", {}, title), legend, el("div", { class: "axis" }, format(top)),
     el("div", { class: "plot", onpointermove: hover, onpointerleave: leave }, drawing),
-    el("div", { class: "axis" }, el("span", {}, "1 hour ago"), el("span", {}, "hatched: no data"), now),
+    el("div", { class: "axis" }, el("span", {}, minutes === 60 ? "1 hour ago" : `${minutes} min ago`), el("span", {}, "hatched: no data"), now),
     el("figcaption", {}, source));
 }
 

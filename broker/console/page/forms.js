@@ -29,6 +29,14 @@ export function changeButton(text, { title, fields, action, other, send, danger 
   return el("button", { type: "button", "aria-label": title, onclick: open }, text);
 }
 
+/** Stands in for the buttons of a console that can't make changes. */
+export const readOnlyHint = () => el("p", { class: "muted" },
+  "This console is read-only. To make changes here, start the broker with ", el("code", {}, "--set console.write=true"),
+  ". Without an authorizer, other machines also need ", el("code", {}, "console.messages=true"), ".");
+
+/** The console deletes neither topics nor groups. */
+export const deletionHint = (kind) => el("p", { class: "muted" }, `To delete a ${kind}: `, el("code", {}, `moldau ${kind} delete NAME`));
+
 export const input = (name, attributes = {}) => el("input", { name, autocomplete: "off", spellcheck: "false", ...attributes });
 
 /** Renders the current page again, to show a change. */

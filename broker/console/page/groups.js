@@ -3,7 +3,7 @@ import { getJson, sessionInfo } from "./api.js";
 import { lagChart } from "./charts.js";
 import { configs } from "./configs.js";
 import { badge, el, field, link, named, number, panel, table } from "./dom.js";
-import { reload } from "./forms.js";
+import { deletionHint, readOnlyHint, reload } from "./forms.js";
 import { resetDialog } from "./reset.js";
 import { pagination, search } from "./topics.js";
 
@@ -109,6 +109,7 @@ export async function group({ parts: [name, part], signal }) {
       found.type !== "share" && chart, // the charts are of committed offsets
       partitionsPanel(found),
       membersPanel(found),
+      write ? deletionHint("group") : readOnlyHint(),
     ],
   };
 }

@@ -2,7 +2,7 @@
 import { getJson, post, sessionInfo } from "./api.js";
 import { configs } from "./configs.js";
 import { badge, check, el, field, link, named, number, panel, statCard, table, update } from "./dom.js";
-import { changeButton, input, reload } from "./forms.js";
+import { changeButton, deletionHint, input, readOnlyHint, reload } from "./forms.js";
 import { messages } from "./messages.js";
 import { keepFresh } from "./status.js";
 import { TopicStats } from "./topic_stats.js";
@@ -95,6 +95,7 @@ export async function topics({ query, signal }) {
         check("Only with problems", { name: "state", value: "unhealthy", checked: state === "unhealthy" }),
         check("Internal topics", { name: "internal", value: "show", checked: Boolean(internal) })]),
       list,
+      write ? deletionHint("topic") : readOnlyHint(),
     ],
   };
 }
@@ -175,6 +176,7 @@ export async function topic({ parts: [name, part = "messages"], query, signal })
       el("nav", { "aria-label": "Of this topic" }, tabs.map(([key, text]) =>
         el("a", { href: link(["topic", name, ...(key === "messages" ? [] : [key])]), "aria-current": key === part && "page" }, text))),
       content,
+      !(await sessionInfo()).write && readOnlyHint(),
     ],
   };
 }

@@ -198,6 +198,7 @@ def test_a_chart_has_gaps_where_it_has_no_values(console):
             {"broker": 7, "interval_ms": 60_000, "lag_covers_cluster": False, "points": points})
     assert [part.count("L") for part in path.split("M")[1:]] == [1, 1, 1]
     assert "with a replica on broker 7" in text
+    assert path.startswith("M0 ") and "15 min ago" in text
 
 
 def test_the_load_shows_unknown_values_as_unknown_and_names_as_text(console):

@@ -67,11 +67,29 @@ def test_pages(filled: Cluster, theme: str) -> None:
         assert "coupon" not in browser.await_text("Changes from version 1 to 3")
 
         browser.open(f"http://{host}/console/#/topic/orders")
-        browser.await_text('{"item":"green tea","note":""}', "schema 3; open to decode")
+        browser.await_text('{"item":"green tea","note":""}', "schema 3; open to decode", "console.write=true")
         browser.find(".messages summary").click()
         browser.await_text('x the end"', "Decoded with schema 3.")
         browser.picture(pictures / f"{theme}-decoded.png")
         assert browser.complaints(host) == []
+
+
+def test_a_search_matches_what_is_shown(filled: Cluster) -> None:
+    state = {"type": "enum", "name": "State", "symbols": ["PAID", "FAILED"]}
+    registry_of(filled).register("states-key", '"long"')
+    registry_of(filled).register("states-value", json.dumps(state))
+    filled("topic", "create", "states", "-p", 1)
+    filled.produce("states", ["\0\0\0\1\1an unknown schema"])
+    filled.produce("states", ['4711:"PAID"', '1299:"FAILED"'], "-K:", "--key-schema=latest", "--value-schema=latest")
+
+    def found(query: str, start: int = 0) -> list[int]:
+        (part,) = api(filled, f"scan?topic=states&ranges=0:{start}:3&{query}")[1]["ranges"]
+        assert part["next"] > start
+        return [m["offset"] for m in part["messages"]] + (found(query, part["next"]) if part["next"] < 3 else [])
+
+    assert found("search=failed") == found("search=129") == found("key=1299") == [2]
+    assert found("search=4711&in=value") == found("key=129") == []
+    assert found("search=unknown") == [0]
 
 
 def test_subjects_are_searched_and_paged(filled: Cluster) -> None:
@@ -113,4 +131,7 @@ def test_the_users_rights_apply(with_acls: Cluster) -> None:
     assert seen_by("reader") == ([("orders-value", True)], 200, True)
     assert seen_by("lister") == ([("orders-value", False)], 403, False)
     assert seen_by("outsider") == ([], 403, False)
+    for user, matches in ("reader", 1), ("outsider", 0):
+        (part,) = api(with_acls, "scan?topic=orders&ranges=0:0:1&search=item", user)[1]["ranges"]
+        assert len(part["messages"]) == matches
     assert api(with_acls, "subject?subject=orders-value", "reader")[1]["compatibility"] is None
