@@ -5,7 +5,6 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
-#include "base/contains.h"
 #include "broker/monitor/cluster_json.h"
 #include "io/host.h"
 #include "metadata/broker_flags.h"
@@ -46,7 +45,6 @@ struct Totals {
     std::string first_offline_replica;              // "orders-3 on broker 2"
     Ids out_of_sync_brokers;                        // of under-replicated partitions
     std::vector<std::string> single_replica_names;  // the first few
-    size_t displaced_leaders = 0;  // partitions whose preferred replica could lead, but does not
     std::map<BrokerId, BrokerLoad> loads;
 };
 
@@ -74,20 +72,12 @@ void add_to_totals(const Partition& p, const PartitionState& state, Totals& out)
     }
 }
 
-bool awaits_preferred_leader(const Image& image, const Partition& p) {
-    const BrokerId preferred = p.replicas.front();
-    return p.leader != preferred && !p.is_reassigning() && base::contains(p.isr, preferred) &&
-           !metadata::drained(image, preferred) && !metadata::leaving(image, preferred);
-}
-
 Totals compute_totals(const Image& image, const config::Configs& static_configs) {
     Totals out;
     const metadata::PartitionStates states(image, static_configs);
     for (const auto& [name, topic] : image.topics())
         for (const auto& p : topic->partitions) {
-            const PartitionState state = states.of(*topic, *p);
-            add_to_totals(*p, state, out);
-            if (!state.offline && awaits_preferred_leader(image, *p)) ++out.displaced_leaders;
+            add_to_totals(*p, states.of(*topic, *p), out);
             if (p->replicas.size() == 1 && out.single_replica_names.size() < kMaxNamedPartitions)
                 out.single_replica_names.push_back(fmt::format("{}-{}", name, p->index));
             for (const auto id : p->replicas)
@@ -278,7 +268,6 @@ http::Response overview(const Image& image, const config::Configs& static_config
          {"stale", contact.stale()},
          {"topics", image.topics().size()},
          {"partitions", totals.partitions},
-         {"displaced_leaders", totals.displaced_leaders},
          {"problems", problems(image, totals, contact)},
          {"brokers", std::move(rows)}});
 }

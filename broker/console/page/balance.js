@@ -2,7 +2,7 @@
 import { getJson } from "./api.js";
 import { badge, bytes, el, link, named, number, panel, svg, table } from "./dom.js";
 
-const balancerLevels = { balanced: "good", stalled: "bad", off: "plain", unknown: "plain", "leaders displaced": "warn" };
+const balancerLevels = { balanced: "good", stalled: "bad", off: "plain", idle: "plain", unknown: "plain" };
 const brokerLevels = { drained: "warn", cordoned: "warn", leaving: "warn", left: "plain", away: "bad", dead: "bad" };
 
 /** Resolves to a status whose state is null if it is unknown, so that the rest of the page is still shown. */
@@ -67,13 +67,11 @@ export const balanceProblems = ({ stall_count: count }) => (count > 0
   ? [{ level: "warn", what: `The balancer can't move ${count === 1 ? "1 replica" : `${number(count)} replicas`}.`, to_do: "The causes are listed below, and by: moldau balance status" }]
   : []);
 
-/** The balancer evens out preferred leaders. `displaced` partitions have another leader, as after a restart. */
-export function balancePanel(status, displaced = 0) {
-  const name = status.state === "balanced" && displaced > 0 ? "leaders displaced" : status.state ?? "unknown";
+export function balancePanel(status) {
+  // With nothing left to move, the balancer gives a detail only to explain why the load may still be uneven.
+  const name = status.state === "balanced" && status.detail ? "idle" : status.state ?? "unknown";
   const state = badge(balancerLevels[name] ?? "", name);
   return panel("Load by broker",
     el("p", {}, "Balancer: ", state, " ", el("span", { class: "muted" }, status.detail)),
-    displaced > 0 && el("p", {}, `${displaced === 1 ? "1 partition is" : `${number(displaced)} partitions are`} not led by the preferred replica. To move leadership back now: `,
-      el("code", {}, "moldau partition elect")),
     status.state !== null && [loads(status.brokers), stalls(status), moves(status)]);
 }

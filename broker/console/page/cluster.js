@@ -43,7 +43,7 @@ export async function overview({ signal }) {
           { text: "Out of sync", number: true }, { text: "Rack", wide: true }, { text: "Listeners", wide: true }],
         now.brokers.map((b) => [el("a", { href: link(["broker", b.broker]) }, `Broker ${b.broker}`), state(b.state),
           number(b.leads), number(b.replicas), number(b.out_of_sync), b.rack ? named(b.rack) : "–", b.listeners.join(", ")]))),
-      balancePanel(balance, now.displaced_leaders),
+      balancePanel(balance),
       panel("Last changes", past.entries.length ? events(past.entries.slice(0, 5)) : el("p", { class: "muted" }, "Nothing in the last hour."),
         past.entries.length > 5 && el("p", {}, el("a", { href: "#/timeline" }, "The whole hour"))),
     ],

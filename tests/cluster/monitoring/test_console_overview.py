@@ -12,5 +12,5 @@ def test_displaced_leaders_and_single_replicas_are_named(three):
     three("wait", "isr")
     with Browser() as browser:
         browser.open(three.broker()["console"])
-        browser.await_text("1 partition has a single replica: lonely-0.", "leaders displaced", "moldau partition elect")
+        browser.await_text("1 partition has a single replica: lonely-0.", "idle", "moldau partition elect")
         browser.picture(ROOT / "build/release/reports/console/light-displaced.png")
