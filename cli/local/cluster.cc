@@ -209,6 +209,12 @@ base::Status can_start(const std::vector<Member>& starting) {
             return base::already_exists(name_of(m.folder) + " runs already, as process " +
                                         std::to_string(running->pid));
     for (const Member& m : starting) {
+        // Other ports don't separate them: the metadata log still has the old addresses.
+        if (const auto other = m.folder.running_copy())
+            return base::already_exists("the same cluster runs in " + *other +
+                                        ", and the brokers of both copies would join each "
+                                        "other\nStop that one first: moldau " +
+                                        local_command("stop", *other));
         RETURN_IF_ERROR(port_is_free(m.settings.port));
         if (m.settings.controller_port != 0)
             RETURN_IF_ERROR(port_is_free(m.settings.controller_port));

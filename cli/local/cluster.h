@@ -51,7 +51,8 @@ std::string local_url(std::string address);
 /// Single brokers can't start in a cluster that was moved or copied since its last start: they
 /// would join the original.
 base::Status check_not_relocated(const std::vector<BrokerFolder>& folders);
-/// kAlreadyExists: one of them runs, or a port that one of them needs is taken.
+/// kAlreadyExists: one of them or a copy of the cluster runs, or a port that one of them needs is
+/// taken.
 base::Status can_start(const std::vector<Member>& starting);
 
 /// A broker on its way up.

@@ -31,17 +31,28 @@ constexpr std::string_view folder_prefix = "broker-";
 
 std::string removed_path(const std::string& cluster_path) { return cluster_path + "/removed"; }
 
+/// The directory of the --config file of the process /proc/PID; empty if it has none.
+fs::path config_directory_of(const fs::path& proc) {
+    std::ifstream arguments(proc / "cmdline");
+    for (std::string argument; std::getline(arguments, argument, '\0');)
+        if (argument == "--config" && std::getline(arguments, argument, '\0'))
+            return fs::path(argument).parent_path();
+    return {};
+}
+
+std::string cluster_id_in(const BrokerFolder& folder) {
+    return property_value(base::read_file(folder.data_path() + "/meta.properties").value_or(""),
+                          "cluster.id");
+}
+
 /// A copy of a running cluster has the original's pid files.
 bool serves_another_folder(const Process& process, const BrokerFolder& folder) {
     const std::string proc = "/proc/" + std::to_string(process.pid);
     if (is_same_file(proc + "/fd/1", folder.log_path())) return false;
     // The log may have been deleted or rotated.
-    std::ifstream arguments(proc + "/cmdline");
-    for (std::string argument; std::getline(arguments, argument, '\0');)
-        if (argument == "--config" && std::getline(arguments, argument, '\0'))
-            return !is_same_file(fs::path(argument).parent_path(),
-                                 fs::path(folder.properties_path()).parent_path());
-    return false;
+    const fs::path directory = config_directory_of(proc);
+    return !directory.empty() &&
+           !is_same_file(directory, fs::path(folder.properties_path()).parent_path());
 }
 
 }  // namespace
@@ -120,6 +131,21 @@ base::Status BrokerFolder::remember(const LaunchSettings& settings, const Proces
 std::optional<Process> BrokerFolder::process() const {
     const auto named = Process::parse(base::read_file(path_ + "/broker.pid").value_or(""));
     return named && look(*named) && !serves_another_folder(*named, *this) ? named : std::nullopt;
+}
+
+std::optional<std::string> BrokerFolder::running_copy() const {
+    const std::string cluster_id = cluster_id_in(*this);
+    if (cluster_id.empty()) return std::nullopt;
+    std::error_code error;
+    for (fs::directory_iterator proc("/proc", error), end; !error && proc != end;
+         proc.increment(error)) {
+        const std::string other = config_directory_of(*proc).parent_path();
+        if (!other.empty() && !is_same_file(other, cluster_path_) &&
+            cluster_id_in(BrokerFolder(other, id_)) == cluster_id &&
+            is_same_file(proc->path() / "ns/net", "/proc/self/ns/net"))
+            return other;
+    }
+    return std::nullopt;
 }
 
 void BrokerFolder::forget_process() const {

@@ -52,6 +52,8 @@ class BrokerFolder {
     base::Status remember(const LaunchSettings& settings, const Process& process) const;
     /// The broker's process, if it is there. Never that of the folder that this one is a copy of.
     std::optional<Process> process() const;
+    /// Another directory with the same cluster id, in which a broker runs on this network.
+    std::optional<std::string> running_copy() const;
     /// Takes the pid file away: the broker was stopped, and is not expected to come back.
     void forget_process() const;
     /// Whether the broker runs, or ended in another way than by being stopped.

@@ -6,6 +6,7 @@ import re
 import shlex
 import shutil
 import signal
+import socket
 import subprocess
 
 import pytest
@@ -14,7 +15,7 @@ from tests.harness.command import ERROR, OK, USAGE, environment, moldau
 from tests.harness.paths import BINARY
 from tests.harness.ports import is_free
 
-# What releases 0.1.0 to 0.3.0 wrote for a single broker.
+# Releases 0.1.0 to 0.3.0 wrote these settings for a single broker.
 RELEASED_PROPERTIES = """process.roles=broker,controller
 node.id=0
 log.dirs={data}
@@ -84,6 +85,10 @@ def test_a_copy_leaves_its_running_original_alone(project):
     shutil.copytree(original.folder, copy.folder)
     copy("local stop")
     assert original("local resume 0 -o json").json[0]["pid"] == before[0]["pid"]
+    assert f"the same cluster runs in {original.folder}" in copy("local start --detach --port 0", code=ERROR).err
+    original("local stop")
+    with socket.create_server(("127.0.0.1", ports(before)[0])):
+        assert not set(ports(copy.start())) & set(ports(before))
 
 
 def test_a_copy_does_not_share_a_log_directory_outside_the_folder(project, tmp_path):

@@ -160,7 +160,8 @@ def test_a_lost_voter_is_replaced(tmp_path: pathlib.Path) -> None:
 
 def test_the_foreground_and_later_starts_follow_added_and_removed_brokers(tmp_path: pathlib.Path) -> None:
     cluster = Cluster(tmp_path / "cluster", brokers=2, secure=True, port=free_port(3))
-    command = [BINARY, "local", "start", "--brokers", 1, "--secure", "--port", cluster.port, "--dir", cluster.folder]
+    command = [BINARY, "local", "start", "--brokers", 1, "--secure", "--port", cluster.port, "--dir", cluster.folder,
+               "--set=offsets.topic.replication.factor=1"]
     with contextlib.closing(cluster), subprocess.Popen(list(map(str, command)), stdout=subprocess.PIPE, text=True,
                                                        env=environment()) as foreground:
         try:

@@ -158,7 +158,7 @@ def test_a_topic_of_another_registry_is_left_alone(cluster: Cluster) -> None:
 
 def test_it_needs_its_metadata_version_and_no_replica_of_its_topic(cluster: Cluster) -> None:
     cluster.port = free_port(2)  # `local add` takes the next one
-    cluster.start("--set=balancer.enable=false")
+    cluster.start("--set=balancer.enable=false", "--set=offsets.topic.replication.factor=1")
     cluster("cluster", "features", "downgrade", "-f", "metadata.version=10")
     api = SchemaApi(cluster)
     status, error = api("POST", "/subjects/a/versions", fixed(1))
