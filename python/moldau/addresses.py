@@ -75,6 +75,10 @@ class Addresses:
         themselves, but they need one that reaches some broker."""
         return address in self._reached or not self._reached
 
+    def unconfirmed_bootstrap(self) -> list[str]:
+        """The bootstrap addresses, until any broker has responded."""
+        return [] if self._reached else self._bootstrap
+
     def responded(self, address: str) -> bool:
         """Records a response. Returns whether the address had failed before."""
         self._reached.add(address)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import logging
 import os
+import re
 import threading
 import time
 import weakref
@@ -16,6 +17,7 @@ import grpc
 from moldau import errors, tls
 from moldau.addresses import Addresses
 from moldau.errors import Error
+from moldau.kafka_probe import speaks_kafka
 
 _OPTIONS = (
     ("grpc.use_local_subchannel_pool", 1),
@@ -39,6 +41,8 @@ _RETRIABLE = frozenset((
     grpc.StatusCode.CANCELLED, grpc.StatusCode.ABORTED, grpc.StatusCode.UNKNOWN,
     grpc.StatusCode.INTERNAL,  # gRPC's code for a connection lost mid-message
 ))
+# How gRPC reports a peer that accepts the connection, but does not speak HTTP/2.
+_REJECTED = re.compile("Socket closed|reset by peer|Broken pipe|End of TCP stream|ALPN")
 LOG = logging.getLogger("moldau")
 MEMBERSHIP = -1  # the number of the connection that is reserved for the JoinGroup or ShareConsume call
 
@@ -75,6 +79,7 @@ class Links:
         self._keys = None if files is None else tls.read(files)
         # By address, number and keys. Channels with old keys stay open, since calls may still be in flight on them.
         self._channels: dict[tuple[str, int, tls.Keys | None], Any] = {}
+        self._speaks_kafka: dict[str, bool] = {}  # by bootstrap address, once probed
         self.inherited = False  # by a forked child
         self.close = weakref.finalize(self, _close, self._channels)
 
@@ -153,11 +158,23 @@ class Links:
 
     def _error(self, address: str, failure: Any) -> Error:
         error = _error_of(address, failure)
+        if self._has_only_kafka_listeners(address, error):
+            return Error(errors.INVALID_REQUEST, f"{address} is a Kafka listener, but this client speaks gRPC",
+                         to_do="use the port of the controller listener (19092 by default), or a Kafka client")
         if error.retriable:
             self._failed(address, error)
         else:
             self._responded(address)
         return error
+
+    def _has_only_kafka_listeners(self, address: str, error: Error) -> bool:
+        """Whether retries are futile. Probes the address that failed, at most once."""
+        bootstrap = self._addresses.unconfirmed_bootstrap()
+        if address not in bootstrap:
+            return False
+        if address not in self._speaks_kafka and _REJECTED.search(error.why):
+            self._speaks_kafka[address] = speaks_kafka(address, self._files)
+        return all(map(self._speaks_kafka.get, bootstrap))
 
     def _responded(self, address: str) -> None:
         with self._lock:

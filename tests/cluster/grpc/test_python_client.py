@@ -56,6 +56,8 @@ def test_records_arrive_once_and_in_order_though_their_leader_dies(three):
     log = three.folder / f"broker-{leader}" / "data" / f"{topic['id']}.0"
     follower, other = (broker for broker in range(3) if broker != leader)
     tls = moldau.Tls(three.folder / "ca.pem", *[three.folder / "admin.pem"] * 2) if three.secure else None
+    with pytest.raises(moldau.Error, match="is a Kafka listener"):
+        moldau.create_topic(three.address(), "any", tls=tls)
     brokers = f"{address(three, leader)},{address(three, other)}"
     values = [b"%d" % number for number in range(50_000)]
 
@@ -284,6 +286,18 @@ def test_errors_say_what_to_do(broker):
         with moldau.Producer(f"127.0.0.1:{silent.getsockname()[1]}", max_block=0.1) as producer:
             with pytest.raises(moldau.Error, match="topic any: .*controller listeners"):
                 producer.send("any", b"")
+
+
+def test_the_kafka_port_is_explained_without_retries(broker):
+    wrong = f"127.0.0.1:{broker.port}"
+    explanation = "is a Kafka listener.*controller listener"
+    with pytest.raises(moldau.Error, match=explanation) as raised, moldau.Producer(wrong) as producer:
+        producer.send("any", b"")
+    assert not raised.value.retriable
+    for kind in (moldau.Consumer, moldau.ShareConsumer):
+        with pytest.raises(moldau.Error, match=explanation), kind(wrong, "any", group="any") as consumer:
+            consumer.poll(TIMEOUT_SECONDS)
+    moldau.create_topic(f"{wrong},{address(broker)}", "one-right-address")
 
 
 def test_a_program_flushes_its_records_at_exit(broker):
