@@ -55,6 +55,8 @@ moldau_library(cli
         commands/topic_trim.cc commands/topic_view.cc commands/transaction.cc commands/usage.cc commands/user.cc
         cluster/user_dump.cc commands/user_import.cc
         commands/wait.cc
+        cluster/log_dirs.cc commands/broker_alter.cc commands/config_changes.cc commands/topic_alter.cc
+        commands/topic_selection.cc terminal/client_arguments.cc
         commands/schema.cc commands/schema_changes.cc commands/schema_config.cc commands/schema_diff.cc
         commands/schema_import.cc
         commands/link.cc commands/link_checks.cc commands/link_cut_over.cc

@@ -8,6 +8,19 @@
 #include "io/shard.h"
 
 namespace cli {
+namespace {
+
+void override_property(ClientProperties& properties, std::string_view key, std::string_view value) {
+    // This CA replaces the earlier trust settings; it does not add to them.
+    if (key == "ssl.ca.location" || key == "ssl.truststore.location")
+        for (const char* other : {"ssl.ca.location", "ssl.truststore.location",
+                                  "ssl.truststore.certificates", "ssl.ca.pem"})
+            properties.erase(other);
+    if (key == "sasl.mechanisms") key = "sasl.mechanism";
+    properties[std::string(key)] = key == "sasl.password" ? value : base::trimmed(value);
+}
+
+}  // namespace
 
 base::Result<ClientProperties> read_client_properties(const std::string& file) {
     ASSIGN_OR_RETURN(const std::string text, kafka_client::read_with_fallback(file));
@@ -18,28 +31,22 @@ base::Result<ClientProperties> read_client_properties(const std::string& file) {
     return out;
 }
 
-base::Result<ClientProperties> read_client_settings(const std::string& file) {
+base::Result<ClientProperties> read_client_settings(const std::string& file,
+                                                    const ClientProperties& overrides) {
     ClientProperties set;
     if (!file.empty()) {
         ASSIGN_OR_RETURN(set, read_client_properties(file));
     }
-    for (const auto& [option, variable] : access_variables) {
-        const char* value = std::getenv(variable);
-        if (value == nullptr) continue;
-        // This CA replaces the file's trust settings; it does not add to them.
-        if (option == "ssl.ca.location")
-            for (const char* other :
-                 {"ssl.truststore.location", "ssl.truststore.certificates", "ssl.ca.pem"})
-                set.erase(other);
-        set[std::string(option)] = option == "sasl.password" ? value : base::trimmed(value);
-    }
+    for (const auto& [option, variable] : access_variables)
+        if (const char* value = std::getenv(variable)) override_property(set, option, value);
+    for (const auto& [key, value] : overrides) override_property(set, key, value);
     return set;
 }
 
-base::Result<Access> read_access(const std::string& file) {
-    ASSIGN_OR_RETURN(const ClientProperties set, read_client_settings(file));
+base::Result<Access> read_access(const std::string& file, const ClientProperties& overrides) {
+    ASSIGN_OR_RETURN(const ClientProperties set, read_client_settings(file, overrides));
     auto access = parse_access(options_in(set), io::wall_clock());
-    if (!access.ok() && !file.empty())
+    if (!access.ok() && !file.empty() && overrides.empty())
         return base::invalid(file + ": " + base::message(access.status()));
     return access;
 }

@@ -26,9 +26,11 @@ inline constexpr auto access_variables = std::to_array<std::pair<std::string_vie
     {"ssl.ca.location", "MOLDAU_SSL_CA_LOCATION"},
 });
 
-/// Reads the settings from a properties file ("" for none) and the environment.
-base::Result<ClientProperties> read_client_settings(const std::string& file);
+/// Reads the settings from a properties file ("" for none), the environment and `overrides`. A
+/// later source takes precedence.
+base::Result<ClientProperties> read_client_settings(const std::string& file,
+                                                    const ClientProperties& overrides = {});
 /// Reads and parses the settings.
-base::Result<Access> read_access(const std::string& file);
+base::Result<Access> read_access(const std::string& file, const ClientProperties& overrides = {});
 
 }  // namespace cli

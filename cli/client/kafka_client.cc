@@ -115,7 +115,7 @@ base::Result<base::Bytes> Connection::exchange(const kafka::Api& api, kafka::Ver
 }
 
 base::Result<KafkaClient> KafkaClient::connect(const Common& common, Deadline deadline) {
-    ASSIGN_OR_RETURN(const Access access, read_access(common.command_config));
+    ASSIGN_OR_RETURN(const Access access, read_access(common.command_config, common.properties));
     return connect(common.bootstrap, access, deadline);
 }
 

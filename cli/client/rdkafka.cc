@@ -3,6 +3,7 @@
 #include <array>
 
 #include "cli/client/access.h"
+#include "cli/terminal/client_arguments.h"
 #include "io/shard.h"
 #include "io/tls/context.h"
 
@@ -41,11 +42,12 @@ base::Status start_token_refresh(rd_kafka_t* client, const std::string& token) {
 
 }  // namespace
 
-RdConfig::RdConfig(const Common& common) : conf_(rd_kafka_conf_new()) {
+RdConfig::RdConfig(const Common& common)
+    : conf_(rd_kafka_conf_new()), overrides_(common.properties) {
     set("bootstrap.servers", common.bootstrap);
     set("client.id", "moldau-cli");
     rd_kafka_conf_set_log_cb(conf_.get(), [](const rd_kafka_t*, int, const char*, const char*) {});
-    const auto access = read_access(common.command_config);
+    const auto access = read_access(common.command_config, common.properties);
     if (!access.ok()) {
         failure_ = access.status();
         return;
@@ -87,6 +89,8 @@ RdConfig& RdConfig::set(const std::string& key, const std::string& value) {
 }
 
 base::Result<RdKafka> RdConfig::make(rd_kafka_type_t type) && {
+    for (const auto& [key, value] : overrides_)
+        if (!is_connection_property(key)) set(key, value);
     RETURN_IF_ERROR(failure_);
     std::array<char, 512> reason{};
     RdKafka out(rd_kafka_new(type, conf_.get(), reason.data(), reason.size()));

@@ -44,6 +44,7 @@ class RdConfig {
     void secure(const Access& access);
 
     std::unique_ptr<rd_kafka_conf_t, Destroy<rd_kafka_conf_destroy>> conf_;
+    ClientProperties overrides_;  // of -X, applied last
     base::Status failure_;
     std::string token_;  // of OAUTHBEARER, to begin with; empty: none
 };

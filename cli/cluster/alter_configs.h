@@ -11,7 +11,8 @@
 namespace cli {
 
 using KeyValue = std::pair<std::string, std::string>;
-/// kInvalidArgument: one of them is not KEY=VALUE.
+/// Converts values with a unit (retention.ms=1d, segment.bytes=1GiB) to the numbers that brokers
+/// take. kInvalidArgument: one of them is not KEY=VALUE.
 base::Result<std::vector<KeyValue>> parse_config_pairs(const std::vector<std::string>& texts);
 
 /// The options to change in one topic, broker or group.

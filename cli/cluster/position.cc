@@ -34,8 +34,9 @@ std::optional<base::TimestampMs> parse_unix_time(std::string_view text) {
 }  // namespace
 
 base::Result<Position> Position::parse(const std::string& text, base::TimestampMs now) {
-    if (text == "beginning" || text == "earliest") return Position{Kind::beginning, 0};
-    if (text == "end" || text == "latest") return Position{Kind::end, 0};
+    if (text == "beginning" || text == "earliest" || text == "start" || text == "oldest")
+        return Position{Kind::beginning, 0};
+    if (text == "end" || text == "latest" || text == "newest") return Position{Kind::end, 0};
     if (const auto offset = parse_digits(text)) return Position{Kind::offset, *offset};
     std::string_view rest = text;
     const bool is_time = rest.starts_with('@');

@@ -59,7 +59,7 @@ TEST(Position, NeverYieldsANegativeTimestamp) {
 
 TEST(Position, RejectsAllElse) {
     for (const char* text :
-         {"", "@", "-", "@-1", "--1", "+1", "start", "1x", "-h", "-1h30", "-1.5h", "1 ",
+         {"", "@", "-", "@-1", "--1", "+1", "middle", "1x", "-h", "-1h30", "-1.5h", "1 ",
           "99999999999999999999", "@1700000000000000000", "@1700000000000s", "2026-02-30",
           "01-03-26", "2026-03-01T25:00", "infinite-future"})
         EXPECT_TRUE(absl::IsInvalidArgument(Position::parse(text, kMarchFirst).status())) << text;

@@ -35,7 +35,7 @@ base::Status delete_records_at(KafkaClient& client, int32_t leader, const TopicO
 
 }  // namespace
 
-base::Status create_topic(KafkaClient& client, const NewTopic& topic, bool if_not_exists) {
+base::Result<bool> create_topic(KafkaClient& client, const NewTopic& topic, bool if_not_exists) {
     kafka::CreateTopicsRequest request;
     auto& entry = request.topics.emplace_back();
     entry.name = topic.name;
@@ -51,11 +51,12 @@ base::Status create_topic(KafkaClient& client, const NewTopic& topic, bool if_no
                      client.call<kafka::CreateTopicsResponse>(client.controller(), request));
     for (const auto& result : response.topics) {
         if (result.error_code == kafka::ErrorCode::none) continue;
-        if (result.error_code == kafka::ErrorCode::topic_already_exists && if_not_exists) continue;
+        if (result.error_code == kafka::ErrorCode::topic_already_exists && if_not_exists)
+            return false;
         return failure(result.error_code, result.error_message,
                        "can't create the topic '" + topic.name + "'");
     }
-    return base::ok();
+    return true;
 }
 
 base::Status check_topic_ready(KafkaClient& client, const std::string& name) {

@@ -18,8 +18,9 @@ struct NewTopic {
 };
 
 /// Reports the broker's errors through failure(). With `if_not_exists`, an existing topic is left
-/// unchanged.
-base::Status create_topic(KafkaClient& client, const NewTopic& topic, bool if_not_exists = false);
+/// unchanged. Returns whether the topic was created.
+base::Result<bool> create_topic(KafkaClient& client, const NewTopic& topic,
+                                bool if_not_exists = false);
 /// Returns kAborted, for retry(), until every partition of a new topic has a known leader.
 base::Status check_topic_ready(KafkaClient& client, const std::string& name);
 /// kNotFound: there is no such topic.

@@ -5,6 +5,7 @@
 #include "cli/cluster/balance.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/describe.h"
+#include "cli/cluster/log_dirs.h"
 #include "cli/cluster/quorum.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
@@ -107,6 +108,7 @@ struct BrokerDescribe {
         json["leaders"] = share.leaders;
         json["replicas"] = share.replicas;
         json["out_of_sync"] = share.out_of_sync;
+        json["log_dirs"] = broker.is_fenced ? Json() : log_dirs(client);
         json["config"] = nullptr;
         if (configs) {
             json["config"] = Json::object();
@@ -127,6 +129,14 @@ struct BrokerDescribe {
         return out;
     }
 
+    Json log_dirs(KafkaClient& client) const {
+        const auto found = describe_log_dirs(client, id);
+        if (found.ok()) return *found;
+        const std::string why = base::message(found.status());
+        print_warning("the log directories are unknown: " + why.substr(0, why.find('\n')));
+        return nullptr;
+    }
+
     static void print(const Json& json, const Broker& broker,
                       const std::optional<std::vector<Config>>& configs) {
         std::printf("broker %d  %s  rack %s  %s%s  leaders %s  replicas %s  out of sync %s\n",
@@ -134,6 +144,10 @@ struct BrokerDescribe {
                     broker.rack.value_or("-").c_str(), broker_state_text(json).c_str(),
                     json["controller"] ? "  controller" : "", json["leaders"].dump().c_str(),
                     json["replicas"].dump().c_str(), json["out_of_sync"].dump().c_str());
+        if (!json["log_dirs"].is_null()) {
+            std::printf("\n");
+            print_log_dirs(json["log_dirs"]);
+        }
         if (!configs || configs->empty()) return;
         Table table({"CONFIG", "VALUE", "FROM"});
         for (const Config& c : *configs) table.add({c.name, c.value, c.source});
@@ -174,13 +188,16 @@ struct BrokerUnregister {
 }  // namespace
 
 void add_broker(CLI::App& app, Chosen& chosen) {
-    CLI::App* broker = add_command_group(app, "broker", "Show, drain and remove brokers");
+    CLI::App* broker =
+        add_command_group(app, "broker", "Show, configure, drain and remove brokers");
     add_client_command<BrokerList>(*broker, chosen, "list", "List brokers and their addresses");
 
     auto [describe, describe_options] = add_client_command<BrokerDescribe>(
         *broker, chosen, "describe", "Show what a broker holds, and its configuration");
     describe->add_option("ID", describe_options->id, "The broker")->required()->check(at_least(0));
     describe->add_flag("--all", describe_options->all, "Also options that have their default");
+
+    add_broker_alter(*broker, chosen);
 
     auto [unregister, unregister_options] = add_client_command<BrokerUnregister>(
         *broker, chosen, "unregister", "Unregister a broker that will not come back");

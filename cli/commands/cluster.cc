@@ -18,7 +18,8 @@ struct ClusterStatus {
     base::Status run() const {
         const Deadline deadline = common.deadline();
         ASSIGN_OR_RETURN(const auto named, parse_endpoints(common.bootstrap));
-        ASSIGN_OR_RETURN(const Access access, read_access(common.command_config));
+        ASSIGN_OR_RETURN(const Access access,
+                         read_access(common.command_config, common.properties));
         const Survey survey =
             cli::survey(named, access, common.timeout() * 2 / 5);  // twice, at most
         MinIsr needed;

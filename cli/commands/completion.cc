@@ -15,6 +15,7 @@
 #include "cli/links/link_requests.h"
 #include "cli/local/discovery.h"
 #include "cli/schemas/registry_client.h"
+#include "cli/terminal/client_arguments.h"
 #include "cli/terminal/output.h"
 #include "config/broker_options.h"
 #include "config/group_options.h"
@@ -49,7 +50,7 @@ base::Result<Common> cluster_for_completion(const help::Completion& line, bool n
                             given_value(line, "--profile"),
                             line.command->path.starts_with("moldau lab "), names_registry}));
     Common common;
-    if (!target.bootstrap.empty()) common.bootstrap = target.bootstrap;
+    if (!target.bootstrap.empty()) common.bootstrap = without_listener_names(target.bootstrap);
     common.command_config = target.command_config;
     unsigned seconds = 0;
     if (!absl::SimpleAtoi(given_value(line, "--timeout").value_or(""), &seconds)) seconds = 1;
@@ -105,8 +106,9 @@ base::Result<Words> link_names(const help::Completion& line) {
 const base::OptionTable* configured_options(const help::Command& command) {
     if (command.path.starts_with("moldau topic ")) return &config::topic_options();
     if (command.path.starts_with("moldau group ")) return &config::group_options();
-    const bool of_node =
-        command.option("--set-from") != nullptr || command.path.starts_with("moldau local ");
+    const bool of_node = command.path == "moldau broker alter" ||
+                         command.option("--set-from") != nullptr ||
+                         command.path.starts_with("moldau local ");
     return of_node ? &config::broker_options() : nullptr;
 }
 

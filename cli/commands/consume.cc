@@ -6,8 +6,10 @@
 #include "cli/client/rdkafka.h"
 #include "cli/cluster/offsets.h"
 #include "cli/commands/schema.h"
+#include "cli/commands/topic_selection.h"
 #include "cli/records/consume_loop.h"
 #include "cli/records/share_loop.h"
+#include "cli/terminal/client_arguments.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/record_text.h"
@@ -20,8 +22,7 @@ namespace {
 
 struct Consume {
     Common common;
-    std::vector<std::string> topics;
-    bool topics_are_patterns = false;
+    TopicSelection topics;
     std::vector<int32_t> partitions;
     std::string from;
     std::optional<std::string> until;
@@ -72,7 +73,7 @@ base::Result<ReadRange> Consume::parse_range() const {
     if (range.from.kind != Position::Kind::beginning && range.from.kind != Position::Kind::end)
         return base::invalid(
             "a consumer group resumes at its committed offsets\nTo reset them: moldau group seek " +
-            shell_quoted(group) + " " + (topics_are_patterns ? "TOPIC" : topics.front()) +
+            shell_quoted(group) + " " + (topics.are_patterns ? "TOPIC" : topics.names.front()) +
             " --to " + shell_quoted(from));
     return range;
 }
@@ -89,13 +90,7 @@ base::Status Consume::filter_by_timestamp(ReadRange& range) {
 
 base::Result<std::set<TopicPartition>> Consume::find_partitions() const {
     ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-    std::vector<Topic> found;
-    if (topics_are_patterns) {
-        ASSIGN_OR_RETURN(auto all, client.retry([&] { return client.metadata(std::nullopt); }));
-        ASSIGN_OR_RETURN(found, matching_topics(std::move(all.topics), topics));
-    } else {
-        ASSIGN_OR_RETURN(found, find_topics(client, topics));
-    }
+    ASSIGN_OR_RETURN(const auto found, topics.find(client));
     // Without a group, the source reports them.
     if (const PartitionErrors offline = offline_partitions(found);
         (!group.empty() || share_group) && !offline.empty())
@@ -137,10 +132,13 @@ base::Status Consume::read(rd_kafka_t* consumer, const ReadRange& range, RecordP
 
 base::Status Consume::read_shared(const std::string& name) {
     if (name.empty()) return base::invalid("--share needs the name of a group");
+    for (const auto& [key, value] : common.properties)
+        if (!is_connection_property(key))
+            return base::invalid("-X " + key + " does not apply to --share\nLeave it out.");
     if (!from.empty())
         return base::invalid(
             "a share group resumes at its start offsets\nTo set them: moldau group seek " +
-            shell_quoted(name) + " " + (topics_are_patterns ? "TOPIC" : topics.front()) +
+            shell_quoted(name) + " " + (topics.are_patterns ? "TOPIC" : topics.names.front()) +
             " --share --to " + shell_quoted(from));
     ASSIGN_OR_RETURN(RecordFilter compiled, RecordFilter::compile(filter));
     if (compiled.has_conditions())
@@ -159,6 +157,7 @@ base::Status Consume::read_shared(const std::string& name) {
 }
 
 base::Status Consume::run() {
+    RETURN_IF_ERROR(check_record_format(format, share_group.has_value()));
     if (has_timeout) limits.idle_seconds = common.timeout_seconds;
     if (share_group) return read_shared(*share_group);
     ASSIGN_OR_RETURN(ReadRange range, parse_range());
@@ -235,11 +234,9 @@ void add_share_options(CLI::App& command, Consume& consume) {
 void add_consume(CLI::App& app, Chosen& chosen) {
     auto [command, consume] =
         add_command<Consume>(app, chosen, "consume", "Print or search the messages of topics");
-    add_bootstrap_option(*command, consume->common);
+    add_bootstrap_option(*command, consume->common, /*uses_librdkafka=*/true);
     add_format_option(*command, consume->common);
-    command->add_option("TOPIC", consume->topics, "Names")->required();
-    command->add_flag("-r,--regex", consume->topics_are_patterns,
-                      "Each TOPIC is a regular expression for whole names");
+    consume->topics.add_options(*command)->required();
     each_once(command->add_option("-p,--partition", consume->partitions,
                                   "Only this one, any number of times"))
         ->check(at_least(0));

@@ -54,7 +54,8 @@ struct ControllerTransfer {
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(const Access access, read_access(common.command_config));
+        ASSIGN_OR_RETURN(const Access access,
+                         read_access(common.command_config, common.properties));
         ASSIGN_OR_RETURN(auto security, security_of(access));
         ControllerLine line(std::move(security));
         bool asked = false;

@@ -3,6 +3,7 @@
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/alter_configs.h"
 #include "cli/cluster/groups.h"
+#include "cli/commands/config_changes.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
@@ -55,17 +56,13 @@ void warn_of_missing_dead_letter_topic(KafkaClient& client, const std::vector<Ke
 struct GroupConfig {
     Common common;
     std::string group;
-    std::vector<std::string> set;
-    std::vector<std::string> unset;
+    ConfigChanges changes;
 
     base::Status run() const {
-        ASSIGN_OR_RETURN(const auto pairs, parse_config_pairs(set));
+        ASSIGN_OR_RETURN(const auto pairs, parse_config_pairs(changes.set));
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        Alteration change{ConfigOf::group, group, {pairs.begin(), pairs.end()}};
-        for (const std::string& key : unset) change.options.emplace_back(key, std::nullopt);
-        if (change.options.empty()) return show(client);
-        RETURN_IF_ERROR(client.retry(
-            [&] { return alter_configs(client, {change}, "can't change the configuration"); }));
+        if (changes.empty()) return show(client);
+        RETURN_IF_ERROR(changes.apply(client, ConfigOf::group, group));
         print_done(common.format, {group}, "altered");
         warn_of_missing_dead_letter_topic(client, pairs);
         return base::ok();
@@ -112,10 +109,7 @@ void add_group(CLI::App& app, Chosen& chosen) {
     auto [configure, config] = add_client_command<GroupConfig>(
         *group, chosen, "config", "Show or change the options of a group, which need not exist");
     configure->add_option("GROUP", config->group, "Name")->required();
-    each_once(
-        configure->add_option("-c,--set,--config", config->set, "KEY=VALUE, any number of times"));
-    each_once(configure->add_option("--delete", config->unset,
-                                    "KEY back to its default, any number of times"));
+    config->changes.add_options(*configure);
 }
 
 }  // namespace cli

@@ -29,8 +29,29 @@ base::Result<GroupOffsets> fetch_group_offsets(KafkaClient& client, const std::s
     return GroupOffsets(std::move(commits));
 }
 
-std::set<std::string> topics_with(const GroupOffsets& offsets) {
-    return std::visit([](const auto& by_partition) { return topics_of(by_partition); }, offsets);
+/// The topics that count for a group's lag: those with offsets, and those assigned to a member.
+std::set<std::string> topics_read(const kafka::GroupDescription& group,
+                                  const GroupOffsets& offsets) {
+    auto out =
+        std::visit([](const auto& by_partition) { return topics_of(by_partition); }, offsets);
+    for (const auto& member : group.members) out.merge(topics_of(member.partitions));
+    return out;
+}
+
+struct GroupProgress {
+    GroupOffsets offsets;
+    std::set<std::string> topics;
+};
+
+base::Result<GroupProgress> fetch_progress(KafkaClient& client, const ListedGroup& listed) {
+    kafka::GroupDescription group;
+    // Of Kafka's Streams groups, only the offsets can be read.
+    if (listed.group_state != "Empty" && listed.group_type != "streams") {
+        ASSIGN_OR_RETURN(group, describe_group(client, listed.group_id));
+    }
+    const bool shared = listed.group_type == kafka::name(kafka::GroupType::share);
+    ASSIGN_OR_RETURN(const auto offsets, fetch_group_offsets(client, listed.group_id, shared));
+    return GroupProgress{offsets, topics_read(group, offsets)};
 }
 
 GroupLag lag_of_group(const GroupOffsets& offsets, const std::set<std::string>& topics,
@@ -55,16 +76,15 @@ base::Result<OffsetListing> list_ends(KafkaClient& client, const std::set<std::s
 std::string text_or_dash(const std::string& text) { return text.empty() ? "-" : text; }
 
 /// A group whose offsets can't be read is left out, with one warning for all of them.
-std::map<std::string, GroupOffsets> fetch_all_offsets(KafkaClient& client,
-                                                      const std::vector<ListedGroup>& groups) {
-    std::map<std::string, GroupOffsets> out;
+std::map<std::string, GroupProgress> fetch_all_progress(KafkaClient& client,
+                                                        const std::vector<ListedGroup>& groups) {
+    std::map<std::string, GroupProgress> out;
     base::Status first_error;
     for (const ListedGroup& group : groups) {
-        auto offsets = fetch_group_offsets(
-            client, group.group_id, group.group_type == kafka::name(kafka::GroupType::share));
-        first_error.Update(offsets.status());
-        if (offsets.ok()) out[group.group_id] = *std::move(offsets);
-        else if (!absl::IsFailedPrecondition(offsets.status())) client.disconnect();
+        auto progress = fetch_progress(client, group);
+        first_error.Update(progress.status());
+        if (progress.ok()) out[group.group_id] = *std::move(progress);
+        else if (!absl::IsFailedPrecondition(progress.status())) client.disconnect();
     }
     if (!first_error.ok()) {
         const std::string why = base::message(first_error);
@@ -93,16 +113,17 @@ struct GroupList {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         ASSIGN_OR_RETURN(const auto groups, client.retry([&] { return list_groups(client); }));
         warn_of_unlisted_groups(client);
-        const auto all_offsets = fetch_all_offsets(client, groups);
+        const auto all = fetch_all_progress(client, groups);
         std::set<std::string> topics;
-        for (const auto& [group, offsets] : all_offsets) topics.merge(topics_with(offsets));
+        for (const auto& [group, progress] : all)
+            topics.insert(progress.topics.begin(), progress.topics.end());
         ASSIGN_OR_RETURN(const OffsetListing ends, list_ends(client, topics));
         Table table({"GROUP", "STATE", "PROTOCOL", "LAG", "TYPE"});
         auto json = Json::array();
         for (const auto& group : groups) {
             std::optional<GroupLag> lag;
-            if (const auto found = all_offsets.find(group.group_id); found != all_offsets.end())
-                lag = lag_of_group(found->second, topics_with(found->second), ends);
+            if (const auto found = all.find(group.group_id); found != all.end())
+                lag = lag_of_group(found->second.offsets, found->second.topics, ends);
             table.add({group.group_id, text_or_dash(group.group_state),
                        text_or_dash(group.protocol_type), lag ? lag->text() : "unknown",
                        text_or_dash(group.group_type)});
@@ -110,7 +131,7 @@ struct GroupList {
                             {"state", group.group_state},
                             {"protocol_type", group.protocol_type},
                             {"type", group.group_type}});
-            // Without commits, nothing says which topics the group reads.
+            // Without commits or members, nothing says which topics the group reads.
             add_lag_fields(json.back(), lag && !lag->partitions.empty() ? &*lag : nullptr);
         }
         print_table_or_json(common.format, table, json);
@@ -139,8 +160,7 @@ struct GroupDescribe {
         const bool shared = group.type == kafka::GroupType::share;
         ASSIGN_OR_RETURN(const auto offsets,
                          client.retry([&] { return fetch_group_offsets(client, name, shared); }));
-        std::set<std::string> topics = topics_with(offsets);
-        for (const auto& member : group.members) topics.merge(topics_of(member.partitions));
+        const std::set<std::string> topics = topics_read(group, offsets);
         ASSIGN_OR_RETURN(const OffsetListing ends, list_ends(client, topics));
         const GroupLag lag = lag_of_group(offsets, topics, ends);
         if (common.format == Format::json) all.push_back(group_json(group, lag));

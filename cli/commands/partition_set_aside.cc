@@ -155,6 +155,7 @@ struct ShowAside : AsideSelection {
     std::string format = R"(%p\t%o\t%T\t%k\t%h\t%s\n)";
 
     base::Status run() const {
+        RETURN_IF_ERROR(check_record_format(format));
         ASSIGN_OR_RETURN(auto files, find_nonempty());
         SetAsideRecords records([this](const RecordView& record) {
             const std::string text =

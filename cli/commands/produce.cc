@@ -33,6 +33,7 @@ struct ProducedPart {
 struct Produce {
     Common common;
     std::string topic;
+    std::vector<std::string> files;
     std::string input = "lines";
     std::vector<std::string> ignored;  // fields of JSON records
     std::optional<std::string> key;
@@ -57,8 +58,12 @@ struct Produce {
     base::Status encode(ProducedPart& part, const std::optional<SchemaTag>& tag,
                         std::optional<std::string>& bytes) const;
     RdConfig config() const;
+    base::Status send_files(RecordSender& sender);
     base::Status send_lines(RecordSender& sender);
     base::Status send_line(RecordSender& sender, std::string line, int64_t number);
+    base::Status send(RecordSender& sender, InputRecord record, int64_t number);
+    /// "line 3", or the name of the third file.
+    std::string origin(int64_t number) const;
     base::Result<InputRecord> text_record(std::string line) const;
     base::Result<InputRecord> json_record(const std::string& line);
     void warn_of_format(const std::string& first_line) const;
@@ -78,7 +83,8 @@ base::Status Produce::run() {
         if (part->has_schema()) RETURN_IF_ERROR(open_encoder(*part));
     RecordSender sender(topic);
     RETURN_IF_ERROR(sender.open(config()));
-    const base::Status sent = send_lines(sender);
+    std::ios::sync_with_stdio(false);
+    const base::Status sent = files.empty() ? send_lines(sender) : send_files(sender);
     sender.flush();
     print(sender.deliveries());
     if (limits_.partitions == 0 && sender.deliveries().produced > 0)
@@ -153,9 +159,26 @@ RdConfig Produce::config() const {
     return out;
 }
 
+std::string Produce::origin(int64_t number) const {
+    if (files.empty()) return "line " + std::to_string(number);
+    const std::string& path = files.at(static_cast<size_t>(number - 1));
+    return path == "-" ? "standard input" : path;
+}
+
+base::Status Produce::send_files(RecordSender& sender) {
+    int64_t number = 0;
+    for (const std::string& path : files) {
+        ++number;
+        auto bytes = read_whole_input(path, RecordSender::max_record_bytes);
+        const base::Status sent =
+            bytes.ok() ? send(sender, {.value = *std::move(bytes)}, number) : bytes.status();
+        if (!sent.ok()) return {sent.code(), origin(number) + ": " + base::message(sent)};
+    }
+    return base::ok();
+}
+
 base::Status Produce::send_lines(RecordSender& sender) {
     using std::chrono::steady_clock;
-    std::ios::sync_with_stdio(false);
     LineReader lines(std::cin, RecordSender::max_record_bytes);
     Progress progress;
     const bool shows_progress = isatty(STDERR_FILENO) == 1 && isatty(STDIN_FILENO) != 1;
@@ -166,8 +189,7 @@ base::Status Produce::send_lines(RecordSender& sender) {
         if (lines.number() == 1) warn_of_format(*line);
         if (const base::Status sent = send_line(sender, *std::move(line), lines.number());
             !sent.ok())
-            return {sent.code(),
-                    "line " + std::to_string(lines.number()) + ": " + base::message(sent)};
+            return {sent.code(), origin(lines.number()) + ": " + base::message(sent)};
         if (!shows_progress || steady_clock::now() < next_progress) continue;
         next_progress = steady_clock::now() + std::chrono::milliseconds(200);
         progress.tell("produced " + counted(sender.deliveries().produced, "message"), std::nullopt);
@@ -180,6 +202,10 @@ base::Status Produce::send_line(RecordSender& sender, std::string line, int64_t 
     if (skips_blanks && base::trimmed(line).empty()) return base::ok();
     ASSIGN_OR_RETURN(InputRecord record,
                      is_json ? json_record(line) : text_record(std::move(line)));
+    return send(sender, std::move(record), number);
+}
+
+base::Status Produce::send(RecordSender& sender, InputRecord record, int64_t number) {
     if (key) {
         record.key = key;
         record.key_schema.reset();
@@ -240,7 +266,7 @@ base::Status Produce::not_acknowledged(const Deliveries& deliveries) const {
     const std::string what =
         counted(deliveries.failed, "message") + (deliveries.failed == 1 ? " was" : " were") +
         " not acknowledged by '" + topic + "' (" + (deliveries.failed == 1 ? "" : "the first is ") +
-        "line " + std::to_string(deliveries.first_failed_line) + ")";
+        origin(deliveries.first_failed_line) + ")";
     // Without a producer id, librdkafka only reports that it has purged its queue.
     if (!limits_.may_write)
         return failure(kafka::ErrorCode::topic_authorization_failed, "writing needs WRITE", what);
@@ -305,8 +331,12 @@ void add_encoding_options(CLI::App& command, ProducedPart& part) {
 }  // namespace
 
 void add_produce(CLI::App& app, Chosen& chosen) {
-    auto [command, produce] = add_client_command<Produce>(
-        app, chosen, "produce", "Send the lines of standard input, one message each");
+    auto [command, produce] =
+        add_command<Produce>(app, chosen, "produce",
+                             "Send the lines of standard input, or whole files, one message each");
+    add_bootstrap_option(*command, produce->common, /*uses_librdkafka=*/true);
+    add_format_option(*command, produce->common);
+    add_timeout_option(*command, produce->common);
     command->add_option("TOPIC", produce->topic, "Name")->required();
     command
         ->add_option("--input", produce->input,
@@ -321,6 +351,11 @@ void add_produce(CLI::App& app, Chosen& chosen) {
         ->add_option("-K,--key-separator", produce->key_separator,
                      "Separator between key and value in each line")
         ->excludes(key);
+    each_once(command->add_option("--file", produce->files,
+                                  "Send this file unchanged as one message, or all of standard "
+                                  "input for -; any number of times"))
+        ->excludes("--input")
+        ->excludes("--key-separator");
     command->add_flag("-Z,--tombstone", produce->empty_as_null,
                       "Send an empty value as null, which deletes its key in a compacted topic");
     each_once(command->add_option("-H,--header", produce->header_texts,

@@ -16,6 +16,7 @@
 #include "cli/commands/shell.h"
 #include "cli/local/discovery.h"
 #include "cli/schemas/settings.h"
+#include "cli/terminal/client_arguments.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/password.h"
 #include "io/shard.h"
@@ -67,7 +68,8 @@ struct ProfileCreate {
             ASSIGN_OR_RETURN(out, read_client_properties(common.command_config));
         }
         for (const std::string& setting : set) RETURN_IF_ERROR(add_setting(setting, out));
-        if (!bootstrap.empty()) out[kBootstrapKey] = bootstrap;
+        out[kBootstrapKey] =
+            without_listener_names(bootstrap.empty() ? out[kBootstrapKey] : bootstrap);
         // The profile is used from other working directories.
         for (auto& [key, value] : out) {
             if (!key.ends_with(".location") || value.empty()) continue;
@@ -217,7 +219,7 @@ void add_profile_create(CLI::App& parent, Chosen& chosen) {
     auto [command, create] = add_profile_command<ProfileCreate>(
         parent, chosen, "create", "Save the addresses and credentials of a cluster under a name");
     command->add_option("NAME", create->name, "Of the new profile")->required();
-    command->add_option("-b,--bootstrap", create->bootstrap,
+    command->add_option("-b,--bootstrap,--bootstrap-server", create->bootstrap,
                         "Bootstrap servers, HOST:PORT[,HOST:PORT] (default: those of the file)");
     command->add_option("--command-config", create->common.command_config,
                         "Properties of a client, which are copied into the profile");

@@ -1,24 +1,42 @@
 #include <cstdio>
+#include <nlohmann/json.hpp>
 
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/alter_configs.h"
 #include "cli/cluster/topics.h"
+#include "cli/commands/config_changes.h"
+#include "cli/commands/topic_selection.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/prompt.h"
 #include "config/topic_options.h"
-#include "kafka/messages/create_partitions.h"
 
 namespace cli {
 namespace {
 
-/// Options that are taken for the sake of Kafka's tools.
-void print_idle(const std::vector<KeyValue>& pairs) {
-    for (const auto& [key, value] : pairs)
-        if (const auto* option = config::topic_options().find(key);
-            option != nullptr && !option->no_effect.empty())
-            std::fprintf(stderr, "note: %s has no effect: %s\n", key.c_str(),
-                         option->no_effect.c_str());
-}
+/// The topics that a command changed, and those for which there was nothing to do.
+struct TopicOutcomes {
+    std::vector<std::string> changed;
+    std::vector<std::string> skipped;
+
+    /// Calls `change`, which returns whether it changed the topic, until it fails.
+    template <class Change>
+    base::Status collect(const std::vector<std::string>& names, Change change) {
+        for (const std::string& name : names) {
+            ASSIGN_OR_RETURN(const bool is_changed, change(name));
+            (is_changed ? changed : skipped).push_back(name);
+        }
+        return base::ok();
+    }
+
+    /// JSON has the skipped topics under `skipped_key`, unless that is null.
+    void print(Format format, const char* verb, const char* skipped_key, const char* reason) const {
+        if (format == Format::json && skipped_key != nullptr)
+            return print_json({{verb, changed}, {skipped_key, skipped}});
+        print_done(format, changed, verb);
+        for (const std::string& name : skipped) std::printf("%s %s\n", name.c_str(), reason);
+    }
+};
 
 struct Create {
     Common common;
@@ -33,73 +51,58 @@ struct Create {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         NewTopic topic{
             .partitions = partitions, .replication_factor = replication_factor, .configs = pairs};
-        for (const std::string& name : names) {
+        TopicOutcomes outcomes;
+        base::Status status = outcomes.collect(names, [&](const std::string& name) {
             topic.name = name;
-            RETURN_IF_ERROR(
-                client.retry([&] { return create_topic(client, topic, if_not_exists); }));
-        }
+            return client.retry([&] { return create_topic(client, topic, if_not_exists); });
+        });
         for (const std::string& name : names)
-            RETURN_IF_ERROR(client.retry([&] { return check_topic_ready(client, name); }));
-        print_done(common.format, names, "created");
-        print_idle(pairs);
-        return base::ok();
-    }
-};
-
-struct Alter {
-    Common common;
-    std::string name;
-    int32_t partitions = 0;
-    std::vector<std::string> set;
-    std::vector<std::string> unset;
-
-    base::Status run() const {
-        if (partitions == 0 && set.empty() && unset.empty())
-            return base::invalid(
-                "nothing to change\nGive --partitions, --set KEY=VALUE or --delete KEY.");
-        ASSIGN_OR_RETURN(const auto pairs, parse_config_pairs(set));
-        ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        // Asked first: configs can be set for names that no topic has yet.
-        RETURN_IF_ERROR(client.topic(name).status());
-        if (!pairs.empty() || !unset.empty())
-            RETURN_IF_ERROR(client.retry([&] { return change_configs(client, pairs); }));
-        if (partitions > 0) RETURN_IF_ERROR(client.retry([&] { return grow(client); }));
-        print_done(common.format, {name}, "altered");
-        print_idle(pairs);
-        return base::ok();
-    }
-
-    base::Status change_configs(KafkaClient& client, const std::vector<KeyValue>& pairs) const {
-        Alteration change{ConfigOf::topic, name, {pairs.begin(), pairs.end()}};
-        for (const std::string& key : unset) change.options.emplace_back(key, std::nullopt);
-        return alter_configs(client, {change}, "can't change the configuration");
-    }
-
-    base::Status grow(KafkaClient& client) const {
-        kafka::CreatePartitionsRequest request;
-        auto& topic = request.topics.emplace_back();
-        topic.name = name;
-        topic.count = partitions;
-        topic.assignments.reset();
-        request.timeout_ms = client.request_timeout_ms();
-        ASSIGN_OR_RETURN(const auto answer, client.call<kafka::CreatePartitionsResponse>(
-                                                client.controller(), request));
-        for (const auto& result : answer.results)
-            RETURN_IF_ERROR(
-                check_error(result, "can't change the number of partitions of '" + name + "'"));
+            if (status.ok()) status = client.retry([&] { return check_topic_ready(client, name); });
+        if (status.ok() || !outcomes.changed.empty())
+            outcomes.print(common.format, "created", if_not_exists ? "existing" : nullptr,
+                           "exists already, and is unchanged");
+        RETURN_IF_ERROR(status);
+        for (const auto& [key, value] : pairs)
+            note_if_without_effect(config::topic_options().find(key));
         return base::ok();
     }
 };
 
 struct Delete {
     Common common;
-    std::vector<std::string> names;
+    TopicSelection selection;
+    bool if_exists = false;
+    bool yes = false;
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        for (const std::string& name : names) RETURN_IF_ERROR(find_and_delete_topic(client, name));
-        print_done(common.format, names, "deleted");
-        return base::ok();
+        auto names = selection.expand(client);
+        if (if_exists && absl::IsNotFound(names.status())) names = std::vector<std::string>();
+        RETURN_IF_ERROR(names.status());
+        if (selection.are_patterns && !yes && !names->empty()) {
+            RETURN_IF_ERROR(approve(*names));
+            client.set_deadline(common.deadline());  // the prompt may outlast --timeout
+        }
+        TopicOutcomes outcomes;
+        base::Status status =
+            outcomes.collect(*names, [&](const std::string& name) -> base::Result<bool> {
+                const base::Status deleted = find_and_delete_topic(client, name);
+                if (if_exists && absl::IsNotFound(deleted)) return false;
+                RETURN_IF_ERROR(deleted);
+                return true;
+            });
+        if (status.ok() || !outcomes.changed.empty())
+            outcomes.print(common.format, "deleted", if_exists ? "missing" : nullptr,
+                           "does not exist");
+        return status;
+    }
+
+    static base::Status approve(const std::vector<std::string>& names) {
+        constexpr size_t max_names = 50;
+        const std::string topics =
+            counted(std::ssize(names), "topic") + " (" + abridged(names, max_names) + ")";
+        if (is_interactive()) return confirm("Delete " + topics + "?");
+        return base::invalid("this would delete " + topics + "\nTo do so, add --yes.");
     }
 };
 
@@ -125,24 +128,15 @@ void add_topic(CLI::App& app, Chosen& chosen) {
     add_create(*topic, chosen);
 
     add_topic_view(*topic, chosen);
-
-    auto [alter, alter_options] =
-        add_client_command<Alter>(*topic, chosen, "alter", "Change configuration, add partitions");
-    alter->add_option("TOPIC", alter_options->name, "Name")->required();
-    alter
-        ->add_option("-p,--partitions", alter_options->partitions,
-                     "The new number, larger than now")
-        ->check(at_least(1));
-    each_once(alter->add_option("-c,--set,--config", alter_options->set,
-                                "KEY=VALUE, any number of times"));
-    each_once(alter->add_option("--delete", alter_options->unset,
-                                "KEY back to its default, any number of times"));
-
+    add_topic_alter(*topic, chosen);
     add_topic_trim(*topic, chosen);
 
     auto [remove, remove_options] =
         add_client_command<Delete>(*topic, chosen, "delete", "Delete topics");
-    remove->add_option("TOPIC", remove_options->names, "Names")->required();
+    remove_options->selection.add_options(*remove)->required();
+    remove->add_flag("--if-exists", remove_options->if_exists, "Skip topics that don't exist");
+    remove->add_flag("-y,--yes", remove_options->yes,
+                     "Delete what --regex matches without a prompt");
 }
 
 }  // namespace cli

@@ -4,6 +4,7 @@
 
 #include "cli/cluster/describe.h"
 #include "cli/cluster/offsets.h"
+#include "cli/commands/topic_selection.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "kafka/messages/describe_log_dirs.h"
@@ -13,12 +14,12 @@ namespace {
 
 using Sizes = std::map<base::PartitionIndex, int64_t>;
 
-/// Options that differ from the defaults.
-base::Result<std::vector<Config>> find_configs(KafkaClient& client, const std::string& topic) {
+base::Result<std::vector<Config>> find_configs(KafkaClient& client, const std::string& topic,
+                                               bool with_defaults) {
     ASSIGN_OR_RETURN(Connection * connection, client.any());
     ASSIGN_OR_RETURN(auto out, describe_configs(*connection, ConfigOf::topic, {topic}, std::nullopt,
                                                 client.deadline()));
-    std::erase_if(out, [](const Config& c) { return c.is_default; });
+    if (!with_defaults) std::erase_if(out, [](const Config& c) { return c.is_default; });
     return out;
 }
 
@@ -95,15 +96,19 @@ void print_topic(const Topic& topic, const Json& partitions, const std::vector<C
 
 struct TopicList {
     Common common;
+    TopicSelection selection;
     bool internal = false;
+
+    base::Result<std::vector<Topic>> find(KafkaClient& client) const {
+        const auto wanted = selection.names.empty() ? TopicSelection{{".*"}, true} : selection;
+        auto found = wanted.find(client, internal);
+        if (wanted.are_patterns && absl::IsNotFound(found.status())) return std::vector<Topic>();
+        return found;
+    }
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(auto answer, client.retry([&] { return client.metadata(std::nullopt); }));
-        auto& topics = answer.topics;
-        if (!internal) std::erase_if(topics, [](const Topic& t) { return t.is_internal; });
-        std::sort(topics.begin(), topics.end(),
-                  [](const Topic& a, const Topic& b) { return a.name < b.name; });
+        ASSIGN_OR_RETURN(const auto topics, find(client));
         Table table({"TOPIC", "PARTITIONS", "REPLICATION"});
         auto json = Json::array();
         for (const Topic& topic : topics) {
@@ -124,10 +129,12 @@ struct TopicList {
 
 struct TopicDescribe {
     Common common;
-    std::vector<std::string> names;
+    TopicSelection selection;
+    bool with_defaults = false;
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
+        ASSIGN_OR_RETURN(const auto names, selection.expand(client));
         auto all = Json::array();
         for (const std::string& name : names) {
             if (common.format == Format::table && name != names.front()) std::printf("\n");
@@ -146,7 +153,7 @@ struct TopicDescribe {
         // Again, as leaders may have changed while their offsets were awaited.
         ASSIGN_OR_RETURN(const Topic topic, client.topic(name));
         ASSIGN_OR_RETURN(const auto configs,
-                         client.retry([&] { return find_configs(client, name); }));
+                         client.retry([&] { return find_configs(client, name, with_defaults); }));
         const Json rows = partitions_json(topic, listing, sizes);
         if (common.format == Format::table) {
             print_topic(topic, rows, configs);
@@ -168,11 +175,14 @@ struct TopicDescribe {
 
 void add_topic_view(CLI::App& topic, Chosen& chosen) {
     auto [list, list_options] = add_client_command<TopicList>(topic, chosen, "list", "List topics");
+    list_options->selection.add_options(*list)->description("Names (default: all)");
     list->add_flag("--internal", list_options->internal, "Also internal topics");
 
     auto [describe, describe_options] = add_client_command<TopicDescribe>(
         topic, chosen, "describe", "Show a topic's partitions and configuration");
-    describe->add_option("TOPIC", describe_options->names, "Names")->required();
+    describe_options->selection.add_options(*describe)->required();
+    describe->add_flag("--all", describe_options->with_defaults,
+                       "Also options that have their default");
 }
 
 }  // namespace cli

@@ -17,7 +17,7 @@ class LineReader {
 
     void read(const std::string& word) {
         if (awaited_ != nullptr) {
-            out_.given[awaited_->names.back()] = word;
+            record(*awaited_, word);
             awaited_ = nullptr;
         } else if (word == "--") {
             only_positionals_ = true;
@@ -63,7 +63,11 @@ class LineReader {
         const Argument* option = out_.command->option(word.substr(0, end));
         if (option == nullptr || option->value.empty()) return;
         if (end >= word.size()) awaited_ = option;
-        else out_.given[option->names.back()] = word.substr(is_long ? end + 1 : end);
+        else record(*option, word.substr(is_long ? end + 1 : end));
+    }
+
+    void record(const Argument& option, const std::string& value) {
+        for (const std::string& name : option.names) out_.given[name] = value;
     }
 
     const Argument* next_positional() const {

@@ -16,7 +16,7 @@ struct Candidate {
 /// The possible completions of a command line's last word.
 struct Completion {
     const Command* command = nullptr;          // the innermost one on the line
-    std::map<std::string, std::string> given;  // the options before the cursor, by long name
+    std::map<std::string, std::string> given;  // the options before the cursor, by each name
     std::vector<Candidate> candidates;         // from the command tree; not filtered
     std::string value;                         // "TOPIC", "FILE": for the caller to resolve
     std::string option;                        // "--topic=", if the value is joined to its option

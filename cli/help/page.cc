@@ -18,7 +18,7 @@ constexpr size_t kPageWidth = 100;
 constexpr size_t kMaxLeftWidth = 32;
 constexpr size_t kMaxOverviewExamples = 5;
 constexpr auto kConnectionOptions =
-    std::to_array<std::string_view>({"--bootstrap", "--command-config", "--profile"});
+    std::to_array<std::string_view>({"--bootstrap", "--command-config", "-X", "--profile"});
 
 struct Row {
     std::string left;

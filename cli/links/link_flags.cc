@@ -7,6 +7,7 @@
 #include "cli/cluster/alter_configs.h"
 #include "cli/cluster/position.h"
 #include "cli/links/link_requests.h"
+#include "cli/terminal/client_arguments.h"
 
 namespace cli {
 namespace {
@@ -57,6 +58,8 @@ base::Result<std::vector<kafka::ConfigValue>> link_options_of(const LinkFlags& f
                                  "line\nPut it into a file: --source-config FILE");
         options[key] = value;
     }
+    if (const auto servers = options.find("bootstrap.servers"); servers != options.end())
+        servers->second = without_listener_names(servers->second);
     std::vector<kafka::ConfigValue> out;
     out.reserve(options.size());
     for (const auto& [name, value] : options) out.push_back({name, value});

@@ -33,16 +33,11 @@ class Room {
             for (const auto& p : topic.partitions)
                 for (int32_t id : p.replica_nodes) add(id);
     }
-    /// For a replica in place of that of `from`.
+    /// For a replica in place of that of `from`, or with -1, an additional one.
     std::optional<int32_t> take(const Partition& p, int32_t from) {
         std::optional<int32_t> best;
         const auto rank = [&](int32_t id) {
-            const auto& here = brokers_.at(id);
-            const bool rack_taken = std::ranges::any_of(p.replica_nodes, [&](int32_t other) {
-                const auto it = brokers_.find(other);
-                return other != from && it != brokers_.end() && it->second.rack == here.rack;
-            });
-            return std::tuple(rack_taken, here.replicas, id);
+            return std::tuple(shares_rack(p, id, from), brokers_.at(id).replicas, id);
         };
         for (const auto& [id, broker] : brokers_)
             if (id != from && !base::contains(p.replica_nodes, id) &&
@@ -51,12 +46,31 @@ class Room {
         if (best) add(*best);
         return best;
     }
+    /// Chooses the replica that the partition needs least.
+    int32_t release(const Partition& p) {
+        const int32_t surplus = std::ranges::max(p.replica_nodes, {}, [&](int32_t id) {
+            const bool in_service = brokers_.contains(id);
+            return std::tuple(!base::contains(p.isr_nodes, id), !in_service,
+                              id != p.replica_nodes.front(), in_service && shares_rack(p, id, id),
+                              in_service ? brokers_.at(id).replicas : 0);
+        });
+        if (const auto it = brokers_.find(surplus); it != brokers_.end()) --it->second.replicas;
+        return surplus;
+    }
 
   private:
     struct Broker {
         std::string rack;
         size_t replicas = 0;
     };
+    /// Whether a replica other than `ignored` is in the rack of broker `id`.
+    bool shares_rack(const Partition& p, int32_t id, int32_t ignored) const {
+        return std::ranges::any_of(p.replica_nodes, [&](int32_t other) {
+            const auto it = brokers_.find(other);
+            return other != ignored && it != brokers_.end() &&
+                   it->second.rack == brokers_.at(id).rack;
+        });
+    }
     void add(int32_t id) {
         if (const auto it = brokers_.find(id); it != brokers_.end()) ++it->second.replicas;
     }
@@ -147,6 +161,35 @@ base::Result<Moves> drained(int32_t broker, const kafka::MetadataResponse& metad
             std::ranges::replace(move.to, broker, *instead);
             out.push_back(std::move(move));
         }
+    }
+    return out;
+}
+
+base::Result<Moves> with_replication_factor(
+    const kafka::MetadataResponse::MetadataResponseTopic& topic, size_t factor,
+    const kafka::MetadataResponse& metadata) {
+    Room room(metadata);
+    const std::string name = topic.name.value_or("");
+    Moves out;
+    for (Partition p : topic.partitions) {
+        if (p.replica_nodes.size() == factor) continue;
+        // Without a leader there is nothing to copy from, and any replica may be the only complete
+        // one.
+        if (p.leader_id < 0)
+            return base::precondition("can't change the replicas of " +
+                                      format_partition(name, p.partition_index) +
+                                      ", which has no leader\nTo see why: moldau cluster status");
+        while (p.replica_nodes.size() > factor) std::erase(p.replica_nodes, room.release(p));
+        while (p.replica_nodes.size() < factor) {
+            const auto added = room.take(p, -1);
+            if (!added)
+                return base::precondition(
+                    "'" + name + "' can't have " + std::to_string(factor) + " replicas: only " +
+                    counted(std::ssize(metadata.brokers), "broker") +
+                    " can take one\nStart or add brokers first. To see them: moldau broker list");
+            p.replica_nodes.push_back(*added);
+        }
+        out.push_back({name, p.partition_index, p.replica_nodes});
     }
     return out;
 }

@@ -35,6 +35,13 @@ std::string plan_text(const Moves&);
 /// kFailedPrecondition: no broker is left for a partition.
 base::Result<Moves> drained(int32_t broker, const kafka::MetadataResponse& metadata);
 
+/// Gives each partition of `topic` that many replicas. New ones are placed as by drained().
+/// Replicas that are out of sync are removed first, and the preferred leader last.
+/// kFailedPrecondition: too few brokers are in service, or a partition has no leader.
+base::Result<Moves> with_replication_factor(
+    const kafka::MetadataResponse::MetadataResponseTopic& topic, size_t factor,
+    const kafka::MetadataResponse& metadata);
+
 /// What is throttled while partitions move, as leader. and follower.replication.throttled.replicas
 /// have it, by topic: whoever has a replica already sends, whoever gets one receives.
 struct Throttled {

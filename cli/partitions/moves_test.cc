@@ -34,6 +34,24 @@ TEST(Moves, PartitionsAreNamedByTopicAndNumber) {
         EXPECT_FALSE(parse_partition(bad).ok()) << bad;
 }
 
+TEST(Moves, AHigherReplicationFactorPrefersOtherRacksAndEmptyBrokers) {
+    const auto metadata = cluster({"a", "a", "b", "b"}, {{0}, {0}, {2, 3}});
+    EXPECT_EQ(*with_replication_factor(metadata.topics[0], 2, metadata),
+              (Moves{{"t", 0, {0, 2}}, {"t", 1, {0, 3}}}));
+    EXPECT_FALSE(with_replication_factor(metadata.topics[0], 5, metadata).ok());
+}
+
+TEST(Moves, ALowerReplicationFactorKeepsTheIsrThePreferredLeaderAndRacks) {
+    auto metadata = cluster({"a", "a", "b"}, {{0, 2, 1}, {2, 0, 1}});
+    auto& topic = metadata.topics[0];
+    topic.partitions[0].isr_nodes = {0, 1, 2};
+    topic.partitions[1].isr_nodes = {0, 1};
+    EXPECT_EQ(*with_replication_factor(topic, 2, metadata),
+              (Moves{{"t", 0, {0, 2}}, {"t", 1, {0, 1}}}));
+    topic.partitions[1].leader_id = -1;
+    EXPECT_FALSE(with_replication_factor(topic, 2, metadata).ok());
+}
+
 TEST(Moves, APlanIsReadAsKafkasToolWritesIt) {
     const auto plan = parse_plan(
         R"({"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2],

@@ -72,7 +72,8 @@ bool RecordFilter::matches(const RecordView& record) const {
 }
 
 base::Result<std::vector<Topic>> matching_topics(std::vector<Topic> topics,
-                                                 const std::vector<std::string>& patterns) {
+                                                 const std::vector<std::string>& patterns,
+                                                 bool match_internal) {
     const std::string advice = "A pattern must match the whole name, as 'orders.*' does.";
     std::vector<Regex> compiled;
     for (const std::string& text : patterns) {
@@ -80,7 +81,8 @@ base::Result<std::vector<Topic>> matching_topics(std::vector<Topic> topics,
         compiled.push_back(std::move(pattern));
     }
     std::erase_if(topics, [&](const Topic& topic) {
-        return topic.is_internal || std::ranges::none_of(compiled, [&](const Regex& pattern) {
+        return (topic.is_internal && !match_internal) ||
+               std::ranges::none_of(compiled, [&](const Regex& pattern) {
                    return RE2::FullMatch(topic.name.value_or(""), *pattern);
                });
     });

@@ -40,9 +40,9 @@ class RecordFilter {
     std::shared_ptr<const re2::RE2> value_, grep_;  // null: not set
 };
 
-/// The topics whose whole name matches one of the regular expressions, except internal ones.
-/// kNotFound: none does.
+/// The topics whose whole name matches one of the regular expressions. kNotFound: none does.
 base::Result<std::vector<Topic>> matching_topics(std::vector<Topic> topics,
-                                                 const std::vector<std::string>& patterns);
+                                                 const std::vector<std::string>& patterns,
+                                                 bool match_internal = false);
 
 }  // namespace cli

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <istream>
+#include <cerrno>
+#include <fstream>
+#include <iostream>
 #include <limits>
 #include <nlohmann/json.hpp>
+#include <system_error>
 
 #include "absl/strings/escaping.h"
 #include "cli/terminal/output.h"
@@ -127,6 +130,23 @@ base::Result<InputRecord> parse_record_json(std::string_view line, EncodedParts 
     ASSIGN_OR_RETURN(out.headers, headers_field(object));
     ASSIGN_OR_RETURN(out.partition, number_field<base::PartitionIndex>(object, "partition"));
     ASSIGN_OR_RETURN(out.timestamp, number_field<base::TimestampMs>(object, "timestamp"));
+    return out;
+}
+
+base::Result<std::string> read_whole_input(const std::string& path, size_t max_bytes) {
+    std::ifstream file;
+    if (path != "-") file.open(path, std::ios::binary);
+    std::istream& in = path == "-" ? std::cin : file;
+    std::string out;
+    std::array<char, 4096> chunk;
+    while (in.good()) {
+        in.read(chunk.data(), chunk.size());
+        out.append(chunk.data(), static_cast<size_t>(in.gcount()));
+        if (out.size() > max_bytes)
+            return base::exhausted("a message can't be larger than " +
+                                   bytes_text(static_cast<int64_t>(max_bytes)));
+    }
+    if (!in.eof()) return base::precondition(std::generic_category().message(errno));
     return out;
 }
 

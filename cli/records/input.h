@@ -42,6 +42,9 @@ struct EncodedParts {
 /// kFailedPrecondition says what is wrong, without quoting the record's contents.
 base::Result<InputRecord> parse_record_json(std::string_view line, EncodedParts encoded = {});
 
+/// The bytes of a file, or of standard input for "-". kResourceExhausted: it is too large.
+base::Result<std::string> read_whole_input(const std::string& path, size_t max_bytes);
+
 /// Splits a stream of any length into lines, which may be binary.
 class LineReader {
   public:

@@ -122,7 +122,8 @@ base::Result<RegistrySettings> parse_registry_settings(const ClientProperties& p
 }
 
 base::Result<RegistrySettings> find_registry(const Common& common, const std::string& urls) {
-    ASSIGN_OR_RETURN(ClientProperties properties, read_client_settings(common.command_config));
+    ASSIGN_OR_RETURN(ClientProperties properties,
+                     read_client_settings(common.command_config, common.properties));
     ASSIGN_OR_RETURN(RegistrySettings out, parse_registry_settings(properties));
     const std::string& named = urls.empty() ? properties[kRegistryUrlKey] : urls;
     out.discovered = named.empty();

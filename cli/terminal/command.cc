@@ -5,17 +5,44 @@
 #include <map>
 #include <string>
 
-namespace cli {
+#include "cli/terminal/client_arguments.h"
 
-void add_bootstrap_option(CLI::App& command, Common& to) {
-    command.add_option("-b,--bootstrap", to.bootstrap, "Bootstrap servers, HOST:PORT[,HOST:PORT]")
+namespace cli {
+namespace {
+
+void add_property_option(CLI::App& command, Common& to, bool uses_librdkafka) {
+    const auto store = [&to](const std::vector<std::string>& texts) {
+        for (const std::string& text : texts) {
+            const size_t equals = text.find('=');
+            to.properties[text.substr(0, equals)] = text.substr(equals + 1);
+        }
+    };
+    each_once(command.add_option_function<std::vector<std::string>>(
+                  "-X", store,
+                  uses_librdkafka ? "Such a property, or one of librdkafka; any number of times"
+                                  : "Such a property, any number of times"))
+        ->allow_extra_args(false)
+        ->type_name("PROPERTY=VALUE")
+        ->check([uses_librdkafka](const std::string& text) {
+            return property_error(text, uses_librdkafka);
+        });
+}
+
+}  // namespace
+
+void add_bootstrap_option(CLI::App& command, Common& to, bool uses_librdkafka) {
+    command
+        .add_option("-b,--bootstrap,--bootstrap-server", to.bootstrap,
+                    "Bootstrap servers, HOST:PORT[,HOST:PORT]")
+        ->transform(without_listener_names)
         ->envname("MOLDAU_BROKERS")
         ->capture_default_str();
     command
         .add_option("--command-config", to.command_config,
                     "Properties of a client: security.protocol, ssl.*, sasl.*")
         ->envname("MOLDAU_COMMAND_CONFIG");
-    // apply_profile() sets the two above from it.
+    add_property_option(command, to, uses_librdkafka);
+    // apply_profile() sets -b and --command-config from it.
     command.add_option("--profile")
         ->description("A cluster saved by 'moldau profile create', or none")
         ->envname("MOLDAU_PROFILE");

@@ -17,8 +17,8 @@ struct Chosen {
     base::Function<base::Status()> run;
 };
 
-/// -b and --command-config.
-void add_bootstrap_option(CLI::App& command, Common& to);
+/// -b, --command-config, --profile and -X. With `uses_librdkafka`, -X takes its properties too.
+void add_bootstrap_option(CLI::App& command, Common& to, bool uses_librdkafka = false);
 void add_format_option(CLI::App& command, Common& to);
 /// Seconds, or with a unit: 500ms, 55s, 2m. `text` says what the time-out is for.
 void add_timeout_option(CLI::App& command, Common& to,
@@ -84,6 +84,7 @@ void add_metrics(CLI::App& app, Chosen& chosen);
 
 // Subcommands that have a file of their own.
 void add_acl_explain(CLI::App& acl, Chosen& chosen);
+void add_broker_alter(CLI::App& broker, Chosen& chosen);
 void add_broker_decommission(CLI::App& broker, Chosen& chosen);
 void add_broker_drain(CLI::App& broker, Chosen& chosen);  // also undrain and can-restart
 void add_cluster_features(CLI::App& cluster, Chosen& chosen);
@@ -95,6 +96,7 @@ void add_group_seek(CLI::App& group, Chosen& chosen);
 void add_group_view(CLI::App& group, Chosen& chosen);           // list and describe
 void add_partition_moves(CLI::App& partition, Chosen& chosen);  // move, status and cancel
 void add_partition_set_aside(CLI::App& partition, Chosen& chosen);
+void add_topic_alter(CLI::App& topic, Chosen& chosen);
 void add_topic_trim(CLI::App& topic, Chosen& chosen);
 void add_topic_view(CLI::App& topic, Chosen& chosen);  // list and describe
 void add_user_import(CLI::App& user, Chosen& chosen);

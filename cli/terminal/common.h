@@ -1,6 +1,7 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "base/status.h"
@@ -30,6 +31,7 @@ struct Common {
     std::string command_config;  // a properties file; empty: none
     Format format = Format::table;
     double timeout_seconds = 30;
+    std::map<std::string, std::string, std::less<>> properties{};  // of -X
 
     std::chrono::steady_clock::time_point deadline() const;
     std::chrono::milliseconds timeout() const;

@@ -47,7 +47,12 @@ std::string headers_text(const RecordView& record) {
     return out;
 }
 
-std::string field(const RecordView& record, char letter) {
+std::string size_text(const std::optional<std::string_view>& bytes) {
+    return bytes ? std::to_string(bytes->size()) : "-1";
+}
+
+/// Empty if the record has no such field.
+std::optional<std::string> field(const RecordView& record, char letter) {
     switch (letter) {
         case 't':
             return std::string(record.topic);
@@ -59,21 +64,29 @@ std::string field(const RecordView& record, char letter) {
             return std::to_string(record.timestamp);
         case 'k':
             return std::string(record.key.value_or(""));
+        case 'K':
+            return size_text(record.key);
+        case 'S':
+            return size_text(record.value);
         case 's':
+        case 'v':
             return std::string(record.value.value_or(""));
         case 'h':
             return headers_text(record);
         case 'd':
-            return record.delivery_count ? std::to_string(*record.delivery_count) : "%d";
+            if (!record.delivery_count) return std::nullopt;
+            return std::to_string(*record.delivery_count);
         case '%':
             return "%";
         default:
-            return {'%', letter};
+            return std::nullopt;
     }
 }
 
 std::string escaped(char letter) {
     switch (letter) {
+        case 'r':
+            return "\r";
         case 'n':
             return "\n";
         case 't':
@@ -119,9 +132,31 @@ std::string record_json(const RecordView& record) {
     return line + "}\n";
 }
 
+base::Status check_record_format(std::string_view format, bool has_delivery_count) {
+    // rpk takes "json" as a format, and modifiers in braces.
+    if (format == "json") return base::invalid("--format takes a template\nFor JSON: -o json");
+    RecordView sample;
+    if (has_delivery_count) sample.delivery_count = 1;
+    for (size_t at = format.find_first_of("%\\"); at != std::string_view::npos;
+         at = format.find_first_of("%\\", at + 2)) {
+        const std::string_view rest = format.substr(at);
+        if (rest.size() == 1 || rest.front() != '%') continue;
+        if (rest.starts_with("%v{"))
+            return base::invalid(
+                "--format: %v takes no modifier in braces\nFor binary values: -o json");
+        if (!field(sample, rest[1]))
+            return base::invalid("--format: '" + displayable(rest.substr(0, 2)) +
+                                 "' is not a placeholder here\nUse %% for a percent sign, " +
+                                 std::string(record_format_help) + ".");
+    }
+    return base::ok();
+}
+
 std::string record_text(const RecordView& record, std::string_view format, bool for_terminal) {
     const auto shown = [&](char letter) {
-        return for_terminal ? displayable_lines(field(record, letter)) : field(record, letter);
+        std::string text = field(record, letter).value_or("");
+        if (for_terminal) return displayable_lines(text);
+        return text;
     };
     std::string out;
     for (size_t i = 0; i < format.size(); ++i) {

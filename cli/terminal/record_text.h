@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/status.h"
 #include "base/time.h"
 
 namespace cli {
@@ -40,8 +41,10 @@ struct RecordView {
 /// followed by "value_schema_id" and, for Protobuf, "value_message".
 std::string record_json(const RecordView& record);
 
-/// Fills a format of kcat's kind: %t topic, %p partition, %o offset, %T timestamp, %k key,
-/// %s value, %h headers (a=1,b=2), %d delivery count (if it has one), %% percent, \n, \t, \\.
+/// kInvalidArgument: record_text() would print part of `format` in place of a record's data.
+base::Status check_record_format(std::string_view format, bool has_delivery_count = false);
+
+/// Fills a format of kcat's kind: the placeholders of record_format_help, %%, \n, \r, \t and \\.
 /// `for_terminal` escapes the control characters in fields, other than newlines and tabs.
 std::string record_text(const RecordView& record, std::string_view format,
                         bool for_terminal = false);
@@ -50,7 +53,8 @@ std::string record_text(const RecordView& record, std::string_view format,
 std::string displayable_lines(std::string_view text);
 
 inline constexpr std::string_view record_format_help =
-    "%t topic, %p partition, %o offset, %T timestamp, %k key, %s value, %h headers; "
+    "%t topic, %p partition, %o offset, %T timestamp, %k key, %s or %v value, %K and %S their "
+    "sizes, %h headers; "
     "with --share, %d delivery count";
 
 }  // namespace cli

@@ -24,8 +24,9 @@ TEST(RecordText, FillsTheFormat) {
               "orders/3@42 1700000000000 k=v\"1\n [a=1,b=NULL] 100%\t\n");
 }
 
-TEST(RecordText, LeavesWhatItDoesNotKnow) {
-    EXPECT_EQ(record_text(record(), "%q \\q %"), "%q \\q %");
+TEST(RecordText, LeavesUnknownEscapesAndAFinalPercentSign) {
+    EXPECT_TRUE(check_record_format("%%q \\q %").ok());
+    EXPECT_EQ(record_text(record(), "%%q \\q %"), "%q \\q %");
 }
 
 TEST(RecordText, EscapesControlCharactersOfFieldsForATerminal) {

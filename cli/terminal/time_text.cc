@@ -41,6 +41,11 @@ std::optional<absl::Time> parse_date(const std::string& text) {
 
 }  // namespace
 
+std::optional<int64_t> parse_duration_ms(std::string_view text) {
+    const auto duration = parse_age(text);
+    return duration ? std::optional(absl::ToInt64Milliseconds(*duration)) : std::nullopt;
+}
+
 std::optional<base::TimestampMs> parse_time(std::string_view text, base::TimestampMs now) {
     if (text.empty()) return std::nullopt;
     const auto age = parse_age(text);

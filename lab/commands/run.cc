@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "base/text_file.h"
+#include "cli/terminal/client_arguments.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/shell_quote.h"
 #include "lab/cluster/controllers.h"
@@ -79,7 +80,7 @@ struct RunCommand {
             ASSIGN_OR_RETURN(settings.platform, Platform::parse(on));
         }
         if (!against.empty() || !on.empty()) settings.against = common;
-        if (!against.empty()) settings.against->bootstrap = against;
+        if (!against.empty()) settings.against->bootstrap = cli::without_listener_names(against);
         settings.python = client == python_client;
         settings.native = client == native_client || settings.python;
         ASSIGN_OR_RETURN(settings.scenario, select_scenario(settings));

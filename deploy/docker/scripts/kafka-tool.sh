@@ -11,7 +11,7 @@ unsupported() {
     case $tool in
         kafka-topics) instead='moldau topic' ;;
         kafka-acls) instead='moldau acl' ;;
-        kafka-configs) instead='moldau user, moldau quota, moldau group config or moldau topic alter' ;;
+        kafka-configs) instead='moldau user, moldau quota, moldau group config, moldau broker alter or moldau topic alter' ;;
         kafka-console-producer) instead='moldau produce TOPIC' ;;
         kafka-console-consumer) instead='moldau consume TOPIC' ;;
         kafka-consumer-groups | kafka-share-groups) instead='moldau group' ;;
@@ -36,7 +36,7 @@ parse() {
                 ;;
             --topic) topic=${2-} ;;
             --partitions | --replication-factor) creation+=("$1" "${2-}") ;;
-            --if-not-exists) creation+=("$1") && shift && continue ;;
+            --if-not-exists | --if-exists) creation+=("$1") && shift && continue ;;
             --list | --create | --describe | --delete | --status) action=${1#--} && shift && continue ;;
             -*) unsupported "$1" ;;
             *) words+=("$1") && shift && continue ;;

@@ -205,3 +205,12 @@ def test_a_queue_is_read_on_after_a_broker_is_killed(groups):
         finally:
             consumer.terminate()
         assert consumer.wait(TIMEOUT_SECONDS) == OK
+
+
+def test_the_list_counts_an_assigned_topic_without_commits(groups):
+    groups("topic", "create", "done", "waiting")
+    groups.produce("waiting", ["a"])
+    groups("group", "seek", "behind", "done", "--to", "end")
+    join(groups, "behind", "a", "waiting")
+    [listed] = [row for row in groups("group", "list", "-o", "json").json if row["group"] == "behind"]
+    assert not listed["lag_is_exact"] and not describe(groups, "behind")["lag_is_exact"]

@@ -61,7 +61,7 @@ def test_no_help_has_the_parsers_notation_or_overflows(pages):
     ("cluster features upgrde", "did you mean 'moldau cluster features upgrade'?"),
     ("help", "did you mean 'moldau --help'?"),
     ("topic create orders --partitons 3", "there is no option '--partitons'; did you mean --partitions?"),
-    ("topic list --bootstrap-server=a:1", "there is no option '--bootstrap-server'; did you mean --bootstrap?"),
+    ("topic list --bootstrp=a:1", "there is no option '--bootstrp'; did you mean --bootstrap?"),
     ("broker describe --timeuot 5s 1", "did you mean --timeout?"),
     ("group describe --ouptut=json", "did you mean --output?"),
     ("--profile prod topic list", "there is no option '--profile' here; write it after 'moldau topic list'"),

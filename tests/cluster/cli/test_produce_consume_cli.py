@@ -80,7 +80,7 @@ def test_positions(running):
     assert running.consume("from", "--from", f"@{between}") == ["c", "d"]
     assert running.consume("from", "--from", f"@{between + 10_000_000}") == []
     assert running.consume("from", "--from", "end") == []
-    assert "not a position" in running("consume", "from", "--from", "start", code=USAGE).err
+    assert "not a position" in running("consume", "from", "--from", "middle", code=USAGE).err
 
 
 def test_waiting_for_messages(running):

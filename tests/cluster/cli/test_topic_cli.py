@@ -37,7 +37,16 @@ def test_create_twice(running):
     running("topic", "create", "twice")
     again = running("topic", "create", "twice", code=ERROR)
     assert "TOPIC_ALREADY_EXISTS" in again.err and "twice" in again.err
-    running("topic", "create", "twice", "--if-not-exists")
+    assert running("topic", "create", "twice", "--if-not-exists").out == "twice exists already, and is unchanged\n"
+    assert running("topic", "create", "twice", "once", "--if-not-exists", "-o", "json").json == {
+        "created": ["once"], "existing": ["twice"]}
+    assert running("topic", "delete", "once", "never", "--if-exists", "-o", "json").json == {
+        "deleted": ["once"], "missing": ["never"]}
+
+
+def test_changes_before_a_failure_are_reported(running):
+    assert running("topic", "create", "partly", "no spaces", code=ERROR).out == "created partly\n"
+    assert running("topic", "delete", "partly", "never", code=ERROR).out == "deleted partly\n"
 
 
 def test_create_refused(running):

@@ -1,0 +1,25 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "base/options.h"
+#include "cli/cluster/alter_configs.h"
+#include "cli/terminal/command.h"
+
+namespace cli {
+
+/// --set and --delete of the commands that configure a topic, a group or a broker.
+struct ConfigChanges {
+    std::vector<std::string> set;
+    std::vector<std::string> unset;
+
+    void add_options(CLI::App& command);
+    bool empty() const { return set.empty() && unset.empty(); }
+    /// Applies all changes or none, with retries.
+    base::Status apply(KafkaClient&, ConfigOf what, const std::string& owner) const;
+};
+
+/// Prints a note if the option is accepted only for compatibility with Kafka. It may be null.
+void note_if_without_effect(const base::Option* option);
+
+}  // namespace cli
