@@ -1,4 +1,4 @@
-add_executable(moldau main.cc)
+add_executable(moldau host_paths.cc main.cc)
 moldau_use_headers(moldau moldau_headers)
 add_dependencies(moldau moldau_disk_shim moldau_clock_shim)
 target_link_libraries(moldau PRIVATE moldau_lab)

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/synchronization/mutex.h"
+#include "app/host_paths.h"
 #include "cli/commands/shell.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/exhaustion.h"
@@ -61,6 +62,7 @@ int main(int argc, char** argv) {
     ::setenv("GRPC_DNS_RESOLVER", "native", 0);
     // The system's waits five seconds for a name server that is dead before it asks the next one.
     ::setenv("RES_OPTIONS", "timeout:1", 0);
+    app::adapt_to_host_paths();
 
     CLI::App app{"Moldau: an event-streaming broker that Kafka clients use unchanged.", "moldau"};
     app.set_version_flag("--version", "moldau " MOLDAU_VERSION);

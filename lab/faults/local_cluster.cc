@@ -67,10 +67,9 @@ base::Result<std::string> find_shim(const std::string& kind) {
     const std::string name = "libmoldau_" + kind + "_shim.so";
     std::error_code error;
     const fs::path here = fs::read_symlink("/proc/self/exe", error).parent_path();
-    for (const fs::path& folder : {here, here / "../lib/moldau"}) {
-        const fs::path found = folder / name;
-        if (fs::exists(found, error)) return fs::canonical(found, error).string();
-    }
+    // LD_PRELOAD can't quote blanks in a path, but the loader expands $ORIGIN after splitting it.
+    for (const std::string& relative : {name, "../lib/moldau/" + name})
+        if (fs::exists(here / relative, error)) return "$ORIGIN/" + relative;
     return base::not_found(name + ", which the faults need, is neither in " + here.string() +
                            " nor in ../lib/moldau");
 }

@@ -133,7 +133,7 @@ class LocalCluster : public Target {
 };
 
 /// Finds the "disk" or "clock" shim: next to this program in a build tree, or else in the
-/// installation. Returns kNotFound if it is in neither place.
+/// installation. Returns its entry for a broker's LD_PRELOAD, or kNotFound.
 base::Result<std::string> find_shim(const std::string& kind);
 
 }  // namespace lab

@@ -1,5 +1,6 @@
 #include "security/identity/key_formats.h"
 
+#include <dlfcn.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/pkcs12.h>
@@ -7,11 +8,24 @@
 #include <openssl/x509.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <filesystem>
 
 namespace identity {
 namespace {
 
 using Pkcs8 = Owned<PKCS8_PRIV_KEY_INFO, PKCS8_PRIV_KEY_INFO_free>;
+
+/// A bundled libcrypto must load the providers beside it, not those at its compiled-in path.
+void use_adjacent_providers(OSSL_LIB_CTX* context) {
+    Dl_info library{};
+    if (std::getenv("OPENSSL_MODULES") != nullptr ||
+        dladdr(OpenSSL_version(OPENSSL_VERSION), &library) == 0)
+        return;
+    const auto folder = std::filesystem::path(library.dli_fname).replace_filename("ossl-modules");
+    if (std::error_code error; folder.is_absolute() && std::filesystem::exists(folder, error))
+        OSSL_PROVIDER_set_default_search_path(context, folder.c_str());
+}
 
 /// The parameters of an algorithm, if they are of this type.
 template <class T, auto free>
@@ -58,6 +72,7 @@ QuietErrors::~QuietErrors() { ERR_pop_to_mark(); }
 OSSL_LIB_CTX* legacy_context() {
     static OSSL_LIB_CTX* const context = [] {
         OSSL_LIB_CTX* made = OSSL_LIB_CTX_new();
+        use_adjacent_providers(made);
         OSSL_PROVIDER_load(made, "default");
         OSSL_PROVIDER_load(made, "legacy");
         return made;
