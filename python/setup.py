@@ -6,6 +6,8 @@ import re
 from setuptools import setup
 
 HERE = pathlib.Path(__file__).resolve().parent
+# ./dev release puts the broker there. Without it, a `moldau` command would only hide the real one.
+HAS_BROKER = (HERE / "moldau_broker/bundle").is_dir()
 
 
 def version() -> str:
@@ -17,11 +19,13 @@ def version() -> str:
 setup(
     name="moldau",
     version=version(),
-    description="Sends records to a Moldau cluster, and reads them",
+    description="The client for Moldau, and a pytest fixture that runs its brokers",
     license="Apache-2.0",
     python_requires=">=3.9",
     install_requires=["grpcio>=1.51", "protobuf>=3.20"],
     extras_require={"snappy": ["python-snappy"], "lz4": ["lz4"], "zstd": ["zstandard"]},
-    packages=["moldau"],
-    package_data={"moldau": ["broker.binpb", "py.typed"]},
+    packages=["moldau", "moldau_broker"],
+    package_data={"moldau": ["broker.binpb", "py.typed"], "moldau_broker": ["py.typed", "bundle/**/*"]},
+    entry_points={"pytest11": ["moldau = moldau_broker.pytest_plugin"],
+                  "console_scripts": ["moldau = moldau_broker.program:main"] if HAS_BROKER else []},
 )
