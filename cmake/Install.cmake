@@ -15,6 +15,11 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/moldau.pc DESTINATION lib/pkgconfig)
 install(FILES deploy/systemd/moldau@.service DESTINATION lib/systemd/system)
 install(FILES deploy/systemd/moldau.conf DESTINATION lib/sysusers.d)
 install(FILES deploy/systemd/node.properties DESTINATION share/doc/moldau/examples)
+install(FILES LICENSE DESTINATION share/doc/moldau RENAME copyright)
+# These header-only libraries are compiled into the program.
+foreach(package libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev libcli11-dev nlohmann-json3-dev)
+    install(FILES /usr/share/doc/${package}/copyright DESTINATION share/doc/moldau RENAME copyright.${package} OPTIONAL)
+endforeach()
 # Where Debian's shells look for completions.
 install(FILES cli/help/moldau.bash DESTINATION share/bash-completion/completions RENAME moldau)
 install(FILES cli/help/moldau.zsh DESTINATION share/zsh/vendor-completions RENAME _moldau)

@@ -27,6 +27,11 @@ endif()
 set_property(GLOBAL PROPERTY JOB_POOLS compile=${jobs})
 set(CMAKE_JOB_POOL_COMPILE compile)
 
+# char is unsigned on ARM. Hashes and orderings must be the same on all nodes of a cluster.
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    add_compile_options(-fsigned-char)
+endif()
+
 set(MOLDAU_SANITIZE "" CACHE STRING "address or thread: build everything with that sanitizer")
 if(MOLDAU_SANITIZE STREQUAL "address")
     # Of what is undefined, that which the address sanitizer doesn't find by itself: the checks of each

@@ -2,13 +2,23 @@
 # includes, and its sources are compiled without our warnings.
 set(generated ${CMAKE_BINARY_DIR}/generated)
 
+set(protoc protobuf::protoc)
+set(grpc_plugin $<TARGET_FILE:gRPC::grpc_cpp_plugin>)
+if(CMAKE_CROSSCOMPILING)
+    # The imported programs are those of the target architecture.
+    find_program(HOST_PROTOC protoc REQUIRED)
+    find_program(HOST_GRPC_PLUGIN grpc_cpp_plugin REQUIRED)
+    set(protoc ${HOST_PROTOC})
+    set(grpc_plugin ${HOST_GRPC_PLUGIN})
+endif()
+
 # generate(OUT raft.pb PLUGIN_OPTIONS...): what protoc makes of proto/raft.proto.
 function(generate out)
     string(REGEX REPLACE "\\..*" "" name ${out})
     add_custom_command(
         OUTPUT ${generated}/proto/${out}.cc ${generated}/proto/${out}.h
         COMMAND ${CMAKE_COMMAND} -E make_directory ${generated}/proto
-        COMMAND protobuf::protoc --proto_path=${CMAKE_SOURCE_DIR} ${ARGN} proto/${name}.proto
+        COMMAND ${protoc} --proto_path=${CMAKE_SOURCE_DIR} ${ARGN} proto/${name}.proto
         DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}.proto ${CMAKE_CURRENT_SOURCE_DIR}/raft.proto
         WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
         VERBATIM)
@@ -30,8 +40,7 @@ target_include_directories(moldau_proto SYSTEM PUBLIC ${generated})
 # The services, apart from the messages: most who read messages need no gRPC.
 set(sources)
 foreach(name broker controller raft reflection_v1 reflection_v1alpha replication)
-    generate(${name}.grpc.pb --grpc_out=${generated}
-             --plugin=protoc-gen-grpc=$<TARGET_FILE:gRPC::grpc_cpp_plugin>)
+    generate(${name}.grpc.pb --grpc_out=${generated} --plugin=protoc-gen-grpc=${grpc_plugin})
     list(APPEND sources ${generated}/proto/${name}.grpc.pb.cc)
 endforeach()
 moldau_library(proto_services COLD ${sources} DEPS proto gRPC::grpc++)

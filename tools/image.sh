@@ -1,17 +1,22 @@
 #!/usr/bin/env bash
 # ./dev image [--tag TAG] [--program FILE]: the container image, by podman, buildah or docker. It compiles in
 # a container; with --program it takes a moldau that was built on this machine, which must be a Debian 12.
+# --save FILE also writes the image to an archive for `docker load`.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-tag=moldau program=
+tag=moldau program='' archive=''
 while (($#)); do
     case $1 in
-        --tag | --program)
+        --tag | --program | --save)
             if [[ -z ${2:-} ]]; then
                 printf './dev image: %s needs a value\n' "$1" >&2
                 exit 2
             fi
-            if [[ $1 == --tag ]]; then tag=$2; else program=$2; fi
+            case $1 in
+                --tag) tag=$2 ;;
+                --program) program=$2 ;;
+                --save) archive=$2 ;;
+            esac
             shift 2
             ;;
         *)
@@ -43,4 +48,10 @@ if [[ -n $program ]]; then
     "$builder" build --target prebuilt --file deploy/docker/Containerfile --tag "$tag" "$folder"
 else
     "$builder" build --file deploy/docker/Containerfile --tag "$tag" .
+fi
+
+if [[ -n $archive && $builder == buildah ]]; then
+    buildah push "$tag" "docker-archive:$archive:$tag"
+elif [[ -n $archive ]]; then
+    "$builder" save --output "$archive" "$tag"
 fi

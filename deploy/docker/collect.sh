@@ -6,6 +6,8 @@ set -euo pipefail
 program=$1 folder=$2
 root=$folder/root
 sources=$(dirname "${BASH_SOURCE[0]}")/../..
+# shellcheck source=deploy/bundling.sh
+source "$sources/deploy/bundling.sh"
 
 rm -rf "$root" "$folder/data"
 install -D -m 755 "$program" "$root/usr/bin/moldau"
@@ -14,7 +16,6 @@ strip "$root/usr/bin/moldau"
 for shim in "$(dirname "$program")"/libmoldau_{disk,clock}_shim.so; do
     [[ ! -e $shim ]] || install -D -s -m 755 "$shim" "$root/usr/lib/moldau/${shim##*/}"
 done
-install -D -m 644 "$sources/LICENSE" "$root/usr/share/doc/moldau/copyright"
 
 # For the start scripts and health checks that are written for Kafka's images. None of them is a network client.
 tools=(/bin/{bash,cat,chmod,cp,date,echo,false,grep,hostname,ls,mkdir,mv,rm,sed,sleep,touch,true}
@@ -22,14 +23,8 @@ tools=(/bin/{bash,cat,chmod,cp,date,echo,false,grep,hostname,ls,mkdir,mv,rm,sed,
 install -m 755 -t "$root/usr/bin" "${tools[@]}"
 "$sources/deploy/docker/drop-in.sh" "$root"
 
-# "libz.so.1 => /lib/…/libz.so.1 (0x7f…)"; the loader has no arrow; "libz.so.1 => not found".
-needed=$(ldd "$program" "${tools[@]}")
-if [[ $needed == *"not found"* ]]; then
-    printf 'collect.sh: this machine lacks libraries that %s needs:\n%s\n' \
-        "$program" "$(grep 'not found' <<<"$needed")" >&2
-    exit 1
-fi
-mapfile -t libraries < <(sed -nE 's/^.*[[:space:]](\/[^ ]+) \(0x.*/\1/p' <<<"$needed" | sort -u)
+needed=$(ldd "$program" "${tools[@]}" | library_paths)
+mapfile -t libraries <<<"$needed"
 # What the program finds by name: ciphers of old key stores, and the letters beyond ASCII for names of users.
 libraries+=(/usr/lib/*/ossl-modules/legacy.so /usr/lib/locale/C.utf8/LC_CTYPE)
 cp --parents --dereference "${libraries[@]}" "$root"
@@ -40,14 +35,11 @@ mkdir -p "$root/etc/ssl/certs" "$root/usr/lib/ssl"
 awk 1 /usr/share/ca-certificates/mozilla/*.crt >"$root/etc/ssl/certs/ca-certificates.crt"
 ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
 
-# dpkg knows some files by their names below /usr, though both are one place.
-mapfile -t packages < <({
-    dpkg-query --search "${tools[@]}" "${libraries[@]}" "${libraries[@]/#//usr}" 2>/dev/null || true
-    echo ca-certificates
-} | cut -d: -f1 | sort -u)
+owners=$(packages_of "" "${tools[@]}" "${libraries[@]}" /usr/share/ca-certificates/mozilla)
+mapfile -t packages <<<"$owners"
+copy_licences "" "$root/usr" "${packages[@]}"
 mkdir -p "$root/var/lib/dpkg/status.d"
 for package in "${packages[@]}"; do
-    install -D -m 644 "/usr/share/doc/$package/copyright" "$root/usr/share/doc/$package/copyright"
     # Where tools that look for known vulnerabilities read what an image without dpkg has.
     dpkg-query --status "$package" >"$root/var/lib/dpkg/status.d/$package"
 done

@@ -1,6 +1,6 @@
 # What these give is the same as deploy/kustomize, piece for piece.
 image:
-  repository: moldau
+  repository: moldau  # not published: import it on each machine, or name your own registry
   tag: latest
   pullPolicy: IfNotPresent
   pullSecrets: []  # names

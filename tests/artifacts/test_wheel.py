@@ -1,0 +1,57 @@
+"""The wheel, installed without privileges into a virtual environment whose path has a blank."""
+
+import re
+
+import pytest
+
+from tests.artifacts.dist import assert_licences
+from tests.artifacts.roots import FAILOVER, SYSTEMS, empty_root
+from tests.harness.paths import ROOT
+
+ACTIVATE = 'source "$HOME/my env/bin/activate"\n'
+OWN_CLIENT_TEST = """
+import moldau, pytest
+
+@pytest.mark.parametrize("fault", ["kill", "pause", "cut"])
+def test_own_client(moldau_cluster, fault):
+    moldau_cluster.create_topic("orders")
+    leader = moldau_cluster.leader("orders")
+    if fault == "cut":
+        for other in {0, 1, 2} - {leader}:
+            moldau_cluster.cut(leader, other)
+    else:
+        getattr(moldau_cluster, fault)(leader)
+    with moldau.Producer(moldau_cluster.grpc_servers) as producer:
+        producer.send("orders", fault)
+    with moldau.Consumer(moldau_cluster.grpc_servers, "orders") as consumer:
+        assert next(consumer).value.decode() == fault
+    assert moldau_cluster.leader("orders") in {0, 1, 2} - {leader}
+"""
+
+
+@pytest.fixture(scope="module", params=SYSTEMS)
+def root(request):
+    with empty_root(request.param) as root:
+        root.install("python3-venv")
+        root.run(f'python3 -m venv "$HOME/my env"\n{ACTIVATE}'
+                 "pip install --quiet --no-compile /dist/*.whl pytest pytest-xdist kafka-python", online=True)
+        yield root
+
+
+def test_licences(root):
+    bundle, = root.path.glob("home/nobody/my env/lib/*/site-packages/moldau_broker/bundle")
+    assert_licences(bundle)
+
+
+def test_the_command(root):
+    root.run(ACTIVATE + FAILOVER)
+
+
+def test_the_fixture_with_xdist(root):
+    page = (ROOT / "docs/python.md").read_text(encoding="utf-8").partition("## Failover tests")[2]
+    example = re.search(r"```python\n(.*?)```", page, re.DOTALL)[1]
+    (root.path / "opt/test_failover.py").write_text(example + OWN_CLIENT_TEST, encoding="utf-8")
+    assert "4 passed" in root.run("""
+        cp /opt/test_failover.py .
+        "$HOME/my env/bin/pytest" --strict-markers -n 2
+        [[ $(readlink /proc/*/exe; ls /tmp) != *moldau* ]]""")
