@@ -30,6 +30,7 @@ int main(int argc, char** argv) {
         all.rots += t.rots;
         all.fills += t.fills;
         all.drains += t.drains;
+        all.replaced_after_ack += t.replaced_after_ack;
         return what;
     };
     const auto totals = [&] {
@@ -42,6 +43,7 @@ int main(int argc, char** argv) {
                                              {all.losses, "with a loss"},
                                              {all.acks, "acknowledged"},
                                              {all.committed, "committed"},
+                                             {all.replaced_after_ack, "commits on replaced logs"},
                                              {all.cuts, "cuts of logs"},
                                              {all.crashes, "crashes"},
                                              {all.blackouts, "blackouts"},

@@ -180,6 +180,7 @@ void Cluster::reopen(Node& node, bool replaced) {
     trace(node, replaced ? "replaces its unreadable log" : "can open its log again");
     node.unreadable = false;
     if (replaced) {
+        node.replaced_log = std::move(node.log);
         node.log = std::make_unique<Log>(++logs_);
         node.log->lose_tail(0, true);
         node.stored_high_watermark = node.agrees = 0;

@@ -193,6 +193,15 @@ bool Ghost::unknown_to(const Node& leader, const Node& node) const {
     return metadata_.at(leader.image).broker(node.id)->epoch < node.whole_since;
 }
 
+/// Whether the replica had the committed records below `end` in a log that it has replaced since.
+/// Its leader may still count that acknowledgement; the new log is incomplete, so it can't lead.
+bool Ghost::lost_with_replaced_log(const Node& node, Offset end) const {
+    if (!node.replaced_log || !node.log || !node.log->incomplete()) return false;
+    const Log& old = *node.replaced_log;
+    return old.start() < end && end <= (durable_ ? old.durable() : old.end()) &&
+           matches(old.at(end - 1), committed_[static_cast<size_t>(end - 1)]);
+}
+
 void Ghost::advanced(Node& node) {
     const auto& core = *node.core;
     const Offset to = core.high_watermark();
@@ -222,7 +231,9 @@ void Ghost::advanced(Node& node) {
         // One that a move has ended meanwhile had it, and is gone.
         if (core.epoch() < member.dropped) continue;
         if (unknown_to(node, member)) continue;
-        if (!member.damaged && safely(member) < to)
+        if (member.damaged || safely(member) >= to) continue;
+        if (lost_with_replaced_log(member, to)) ++replaced_after_ack;
+        else
             fail("5: " + std::to_string(to) + " is committed by " + name(node.id) + ", but " +
                  name(id) + " of its ISR has " + std::to_string(safely(member)));
     }

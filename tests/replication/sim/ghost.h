@@ -57,6 +57,8 @@ class Ghost {
     void check();
 
     uint64_t elections = 0, unclean = 0, recoveries = 0, acks = 0, losses = 0, truncations = 0;
+    /// Commits that invariant 5 accepted by lost_with_replaced_log().
+    uint64_t replaced_after_ack = 0;
 
   private:
     void check_row(const metadata::Partition& before, const metadata::Partition& now);
@@ -74,6 +76,7 @@ class Ghost {
     /// What it has for good: on its disk, or with write.caching in memory.
     Offset safely(const Node&) const;
     bool unknown_to(const Node& leader, const Node&) const;
+    bool lost_with_replaced_log(const Node&, Offset end) const;
     Offset committed_until(LeaderEpoch) const;
     static std::string name(BrokerId id) { return "broker " + std::to_string(id.value); }
 

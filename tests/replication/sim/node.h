@@ -57,6 +57,8 @@ struct Node {
     LeaderEpoch dropped = -1;     // the row's, when a move last took its replica away
     /// It has lost synced records, and has not caught up since.
     bool harmed = false;
+    /// The log that it last replaced as unreadable.
+    std::unique_ptr<Log> replaced_log;
 };
 
 /// A copy of a node's disk, as after a crash or a clean stop.

@@ -278,6 +278,7 @@ Simulation::Totals Simulation::totals() {
     totals_.committed = static_cast<uint64_t>(ghost.last());
     totals_.cuts = ghost.truncations;
     totals_.losses = ghost.losses;
+    totals_.replaced_after_ack = ghost.replaced_after_ack;
     return totals_;
 }
 

@@ -26,6 +26,7 @@ class Simulation {
         uint64_t simulated_ms = 0, events = 0, decisions = 0, elections = 0, unclean = 0, acks = 0,
                  committed = 0, cuts = 0, crashes = 0, blackouts = 0, wipes = 0, moves = 0,
                  losses = 0, rots = 0, fills = 0, drains = 0, recoveries = 0, harms = 0, drills = 0;
+        uint64_t replaced_after_ack = 0;
     };
     Simulation(uint64_t seed, bool trace);
 
