@@ -239,8 +239,6 @@ endfunction()
 # What ctest runs, by label: a sanitizer's preset builds no more.
 add_custom_target(moldau_unit_programs)
 add_custom_target(moldau_sim_programs)
-# They begin first, so that no processor is left with one of them alone at the end.
-set(MOLDAU_LONGEST raft_sim controller_decisions_sim checker_sim node_test client_test replication_streams_test)
 
 # moldau_run(group_sim sim [THREADS] [ARG...]): a program that ctest runs as one test, with its label.
 # Only one with THREADS may start any, and only those are run by the thread sanitizer.
@@ -262,17 +260,14 @@ function(moldau_run name label)
     endif()
     add_test(NAME ${name} COMMAND ${name} ${arg_UNPARSED_ARGUMENTS})
     set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT ${seconds})
-    if(name IN_LIST MOLDAU_LONGEST)
-        set_tests_properties(${name} PROPERTIES COST 100)
-    endif()
     add_dependencies(moldau_${label}_programs ${name})
 endfunction()
 
 # What simulations run that take their seeds as arguments; with a sanitizer fewer, for the reasons that
 # share_of() in base/sim/seed_tests.h gives.
-set(MOLDAU_SEEDS --seeds 1..300 --fresh 200)
+set(MOLDAU_SEEDS --seeds 1..500)
 if(MOLDAU_SANITIZE STREQUAL "address")
-    set(MOLDAU_SEEDS --seeds 1..60 --fresh 40)
+    set(MOLDAU_SEEDS --seeds 1..100)
 endif()
 
 # moldau_test(storage_test SOURCES log_test.cc ... [APART ...] DEPS storage [LABELS unit|sim] [THREADS])

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """./dev test: builds what the groups of tests run, runs them and counts.
 
-    test.py [--sanitize address|thread] [--only GROUP]... [--without GROUP]...
+    python3 -m tools.test [--sanitize address|thread] [--only GROUP]... [--without GROUP]... [--no-skips] [NAME...]
 
 Groups: layering (who includes whom), unit and sim (the programs that ctest knows, by label), cli
 (tests/cluster, on real processes), clients (tests/clients), programs (tests/programs), twin
@@ -13,18 +12,16 @@ Nothing is run a second time.
 """
 
 import argparse
-import json
 import os
-import pathlib
-import shutil
 import subprocess
 import sys
 import time
-import xml.etree.ElementTree
 
-import processes
+from tests.harness import namespaces
+from tests.harness.paths import ROOT
+from tests.runner import downloads, pool
+from tests.runner.groups import jobs_of
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
 STARTED = time.monotonic()
 SANITIZER_OPTIONS = {
     "asan": {
@@ -41,62 +38,8 @@ SANITIZER_OPTIONS = {
 }
 
 
-class Count:
-    def __init__(self):
-        self.passed = 0
-        self.failed = []
-        self.skipped = []
-
-    def add(self, passed, failed=(), skipped=()):
-        self.passed += passed
-        self.failed += failed
-        self.skipped += skipped
-        print(f"         {passed} passed, {len(failed)} failed, {len(skipped)} skipped", flush=True)
-
-
 def step(text):
     print(f"==> [{time.monotonic() - STARTED:3.0f}s] {text}", flush=True)
-
-
-def ctest(count, preset, label):
-    """The programs with that label, two at a time; each GoogleTest program says its own counts."""
-    build = ROOT / "build" / preset
-    reports = build / "reports" / label
-    shutil.rmtree(reports, ignore_errors=True)
-    reports.mkdir(parents=True)
-    junit = reports / "ctest.xml"
-    environment = {**os.environ, **SANITIZER_OPTIONS.get(preset, {}),
-                   "GTEST_OUTPUT": f"json:{reports}/"}
-    subprocess.run(["ctest", "--test-dir", str(build), "-L", f"^{label}$", "--output-on-failure",
-                    "-j", str(os.cpu_count()), "--output-junit", str(junit)],
-                   env=environment, check=False)
-    if not junit.exists():
-        count.add(0, [f"{label}: ctest itself failed"])
-        return
-    passed, failed, skipped = 0, [], []
-    for case in xml.etree.ElementTree.parse(junit).getroot().iter("testcase"):
-        program = case.get("name")
-        ended_well = case.get("status") == "run" and case.find("failure") is None
-        report = reports / f"{program}.json"
-        if report.exists():
-            names = gtest_failures(json.loads(report.read_text()))
-            told = json.loads(report.read_text())
-            passed += told["tests"] - told["failures"] - told.get("disabled", 0)
-            failed += [f"{program} {name}" for name in names]
-            skipped += [f"{program}: disabled in the source"] * told.get("disabled", 0)
-            # A leak or a crash at the end shows in no test's own result.
-            if not ended_well and not names:
-                failed.append(f"{program}: ended badly after its tests")
-        elif ended_well:
-            passed += 1
-        else:
-            failed.append(f"{program}: ended without a report ({case.get('status')})")
-    count.add(passed, failed, skipped)
-
-
-def gtest_failures(report):
-    return [f"{suite['name']}.{test['name']}"
-            for suite in report["testsuites"] for test in suite["testsuite"] if "failures" in test]
 
 
 # Each with the target that has all it runs.
@@ -124,23 +67,13 @@ def build(preset: str, groups: list[str]) -> bool:
     return not targets or subprocess.run([ROOT / "dev", "build", preset, *targets], check=False).returncode == 0
 
 
-def run(count, group, preset):
-    if group == "layering":
-        show(count, processes.pytest(processes.REPORTS / "layering.xml", *sorted((ROOT / "tests").glob("*_test.py"))))
-    else:
-        ctest(count, preset, group)
-
-
-def show(count, result):
-    print(result.printed, end="")
-    count.add(result.passed, result.failed, result.skipped)
-
-
 def main():
     parser = argparse.ArgumentParser(prog="./dev test", description="Builds and runs every test, or some groups.")
     parser.add_argument("--sanitize", choices=["address", "thread"])
     parser.add_argument("--only", choices=GROUPS, action="append", default=[])
     parser.add_argument("--without", choices=GROUPS, action="append", default=[])
+    parser.add_argument("--no-skips", action="store_true", help="fail if a test is skipped")
+    parser.add_argument("names", nargs="*", metavar="NAME", help="only the files and programs whose name contains it")
     options = parser.parse_args()
     preset, possible = PRESETS[options.sanitize]
     for group in options.only:
@@ -151,23 +84,23 @@ def main():
     if not build(preset, groups):
         return 1
 
-    count = Count()
-    for group in groups:
-        if group not in processes.GROUPS:
-            step(f"{group} tests ({preset})")
-            run(count, group, preset)
-    together = [group for group in groups if group in processes.GROUPS]
-    if together:
-        step(f"{', '.join(together)} tests ({preset}), {processes.WORKERS} runs at a time")
-    for group, result in processes.side_by_side(together):
-        step(f"{group} tests")
-        show(count, result)
-    step("done")
+    folder = ROOT / "build" / preset
+    jobs = [job for job in jobs_of(groups, folder) if any(name in job.name for name in options.names or [""])]
+    if not jobs:
+        parser.error("no test file or program matches")
+    not_installed = downloads.install(sorted({job.group for job in jobs}), step)
+    if reason := namespaces.why_unavailable():
+        step(f"the tests share this machine's network: {reason}")
+    step(f"{len(jobs)} test files and programs, {pool.worker_count()} at a time; output in {folder / 'reports'}")
+    count = pool.run_all(jobs, folder / "reports", {**os.environ, **SANITIZER_OPTIONS.get(preset, {})}, step)
+    count.failed += not_installed
+    if options.no_skips and count.skipped:
+        count.failed.append("--no-skips: tests were skipped")
     for skipped in count.skipped:
         print(f"skipped: {skipped}")
     for failed in count.failed:
         print(f"failed: {failed}")
-    print(f"{count.passed} passed, {len(count.failed)} failed, {len(count.skipped)} skipped")
+    print(count)
     return 1 if count.failed or not count.passed else 0
 
 

@@ -1,6 +1,5 @@
 // The controller's decisions under random commands of many brokers, by seed.
-// Replay: `controller_decisions_sim --seeds 4711..4711`. Besides the fixed seeds it runs fresh
-// ones.
+// Replay: `controller_decisions_sim --seeds 4711..4711`.
 #include <gtest/gtest.h>
 
 #include <cstdio>
@@ -12,7 +11,7 @@
 namespace controller {
 namespace {
 
-constexpr uint64_t kSeeds = base::sim::share_of(1000);
+constexpr uint64_t kSeeds = base::sim::share_of(1200);
 
 using Fault = DecisionsSim::Fault;
 
@@ -45,10 +44,6 @@ TEST(DecisionsSim, SeedsThatTaught) {
     EXPECT_EQ(DecisionsSim(2892, Fault::none).run(), "");
     // An ELR is decided by the minimum before a third broker registers, which raises its default.
     EXPECT_EQ(DecisionsSim(2124, Fault::none).run(), "");
-}
-
-TEST(DecisionsSim, HoldsItForFreshSeeds) {
-    if (!base::sim::seeds_asked()) run({base::sim::fresh_seeds(kSeeds / 5)});
 }
 
 TEST(DecisionsSim, FindsEveryPlantedFault) {

@@ -8,9 +8,9 @@ add_executable(registry_sim registry_sim.cc)
 target_link_libraries(registry_sim PRIVATE registry_sim_parts)
 # Fewer than MOLDAU_SEEDS: a seed parses hundreds of schemas, in cold code.
 if(MOLDAU_SANITIZE)
-    moldau_run(registry_sim sim --seeds 1..10 --fresh 10)
+    moldau_run(registry_sim sim --seeds 1..20)
 else()
-    moldau_run(registry_sim sim --seeds 1..60 --fresh 40)
+    moldau_run(registry_sim sim --seeds 1..100)
 endif()
 
 # A copy of the core with faults that can be switched on; see mutants/mutants.txt. It defines everything that the

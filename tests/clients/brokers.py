@@ -26,8 +26,6 @@ class Moldau:
         self.cluster = Cluster(folder, port=port, **options)
 
     def start(self, *settings):
-        if self.cluster.port == 9092:  # any node of another test that has no http.listener takes the default port
-            settings = (*settings, "http.listener=")
         self.cluster.start(*(f"--set={setting}" for setting in (*SETTINGS, *settings)), seconds=TIMEOUT_SECONDS)
         os.environ["MOLDAU_TEST_REGISTRY"] = self.cluster.broker()["schema_registry"]
 

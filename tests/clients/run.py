@@ -227,7 +227,7 @@ def chosen(arguments):
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--broker", choices=brokers.KINDS, default="moldau")
-    parser.add_argument("--port", type=int, default=21500)
+    parser.add_argument("--port", type=int, default=ports.free_port(4))
     parser.add_argument("--list", action="store_true")
     parser.add_argument("clients", nargs="*")
     options = parser.parse_args()
@@ -254,7 +254,7 @@ def main():
         broker = (brokers.Running(bootstrap) if bootstrap
                   else make(folder / "broker", options.port))
         BUILD.mkdir(parents=True, exist_ok=True)
-        with open(BUILD / "suites.log", "w", encoding="utf-8") as log:
+        with open(BUILD / f"suites-{options.broker}.log", "w", encoding="utf-8") as log:
             if ready:
                 run_all(count, ready, wanted, broker, bootstrap or f"127.0.0.1:{options.port}", log)
                 # As they stand they don't log in.
@@ -265,7 +265,7 @@ def main():
     for skipped in count.skipped:
         print(f"skipped: {skipped}")
     for failed in count.failed:
-        print(f"failed: {failed} (what it printed: {BUILD / 'suites.log'})")
+        print(f"failed: {failed} (what it printed: {log.name})")
     print(f"{count.passed} passed, {len(count.failed)} failed, {len(count.skipped)} skipped")
     return 1 if count.failed else 0
 

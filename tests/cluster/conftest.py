@@ -2,7 +2,6 @@
 
 import pytest
 
-from tests.cluster.turns import pytest_addoption, pytest_runtestloop  # noqa: F401
 from tests.harness.local import Cluster
 from tests.harness.usage import forget_peak, memory_bytes
 from tests.support import calls, wire

@@ -12,6 +12,8 @@ import time
 
 import pytest
 
+from tests.support.skips import require_namespaces
+
 HERE = pathlib.Path(__file__).resolve().parent
 
 # runc and cgroupfs, as there may be no systemd; limits that need no more than ours.
@@ -114,6 +116,7 @@ def podman_or_skip(folder):
     """Skips where no container at all can run: any trouble after that is ours."""
     if os.geteuid() != 0:
         pytest.skip("containers in a network of their own need root")
+    require_namespaces()
     podman = Podman(folder)
     try:
         podman("network", "create", "probe")

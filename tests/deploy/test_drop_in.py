@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.deploy.manifests import BUILD, HERE, from_registry
+from tests.deploy.manifests import BUILD, from_registry, install_testcontainers
 from tests.deploy.podman import Podman, podman_or_skip
 from tests.harness.command import moldau
 from tests.harness.paths import BINARY, ROOT
@@ -132,7 +132,7 @@ def test_a_bad_setup_is_refused_with_the_line_that_fixes_it(podman: Podman, tmp_
 
 def test_testcontainers_starts_the_image(podman: Podman, tmp_path: pathlib.Path) -> None:
     build = BUILD / "testcontainers"
-    from_registry(java.install, HERE / "testcontainers", build)
+    from_registry(install_testcontainers)
     socket = tmp_path / "podman.sock"
     with podman.service(socket):
         # With the real home directory, ~/.testcontainers.properties could select another Docker host.

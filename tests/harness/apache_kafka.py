@@ -1,6 +1,5 @@
 """Apache Kafka in KRaft mode, for comparisons."""
 
-import fcntl
 import pathlib
 import subprocess
 from collections.abc import Sequence
@@ -8,6 +7,7 @@ from typing import Any
 
 from tests.harness.nodes import Nodes
 from tests.harness.paths import RELEASE
+from tests.support.registries import install_step, turn_for
 
 FILES = pathlib.Path(__file__).with_name("kafka")
 KAFKA_JARS = RELEASE / "bench/kafka/lib"
@@ -26,12 +26,10 @@ def install_kafka(libraries: pathlib.Path = KAFKA_JARS) -> pathlib.Path:
 
 def install_jars(libraries: pathlib.Path, pom: pathlib.Path, *maven_options: str) -> pathlib.Path:
     """Downloads the jars of a release of Kafka unless the folder has them, and returns the folder."""
-    libraries.parent.mkdir(parents=True, exist_ok=True)
-    with open(libraries.with_suffix(".lock"), "wb") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)  # parallel test runs must not see half of the jars
+    with turn_for(libraries):  # parallel tests must not see half of the jars
         if not any(libraries.glob("kafka_2.1*.jar")):
-            subprocess.run(["mvn", "-q", "-B", "-f", pom, *maven_options, "dependency:copy-dependencies",
-                            f"-DoutputDirectory={libraries}"], check=True)
+            install_step(["mvn", "-q", "-B", "-f", pom, *maven_options, "dependency:copy-dependencies",
+                          f"-DoutputDirectory={libraries}"])
     return libraries
 
 

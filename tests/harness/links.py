@@ -6,12 +6,14 @@ import subprocess
 from collections.abc import Sequence
 from typing import Self
 
+from tests.harness import namespaces
+
 SUBNET = "10.231.77"
 BRIDGE = "moldau-bench"
 
 
 def possible() -> bool:
-    return os.geteuid() == 0 and all(shutil.which(tool) for tool in ("ip", "iptables"))
+    return os.geteuid() == 0 and bool(shutil.which("iptables")) and not namespaces.why_unavailable()
 
 
 def _run(*command: str, check: bool = True) -> None:

@@ -23,6 +23,7 @@ from tests.support.node_client import Node
 
 ALL = (0, 1, 2)
 STOP_SECONDS = 60
+# Kafka ignores http.listener. Without it, every node of Moldau would try the same default port.
 PROPERTIES = """process.roles=broker,controller
 node.id={node}
 controller.quorum.voters={voters}
@@ -31,6 +32,7 @@ advertised.listeners=PLAINTEXT://{host}:{port}
 controller.listener.names=CONTROLLER
 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
 log.dirs={data}
+http.listener=
 """
 
 
@@ -164,7 +166,9 @@ class Nodes:
             self.kill(node)
 
     def pause(self, node: int) -> None:
+        """Returns once all its threads have stopped."""
         self.processes[node].send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.pid(node), os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
     def resume(self, node: int) -> None:
         self.processes[node].send_signal(signal.SIGCONT)

@@ -3,9 +3,10 @@
 import os
 import socket
 
-# Test runs that share a machine get disjoint ranges from tools/processes.py.
-FIRST_PORT = int(os.environ.get("FIRST_TEST_PORT", "21610"))
-PORT_COUNT = 80
+# Tests that have to share a network get disjoint ranges from tests/runner/pool.py.
+RANGE_VARIABLE = "TEST_PORT_RANGE"
+RANGES, PORT_COUNT = 5, 80
+FIRST_PORT = 21610 + PORT_COUNT * int(os.environ.get(RANGE_VARIABLE, "0"))
 
 
 def is_free(port: int) -> bool:

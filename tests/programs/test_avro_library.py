@@ -5,22 +5,20 @@ schema, the new schema and a record as JSON. avro_verdicts reads the three schem
 """
 
 import collections
-import os
 import pathlib
 import subprocess
 from collections.abc import Iterable, Sequence
 
 import pytest
 
-from tests.harness.paths import BINARY, ROOT
+from tests.harness.paths import BINARY
+from tests.harness.seed import SEED
 from tests.programs import java
+from tests.programs.avro_library import BUILD, install
 from tests.programs.avro_library.schemas import Generator
 from tests.support.registries import Skip
 
-SEED = int(os.environ.get("MOLDAU_SEED", "1"))
 CASES = 3000
-SOURCE = pathlib.Path(__file__).resolve().parent / "avro_library"
-BUILD = ROOT / "build" / "avro_library"
 RESULTS = ("binary record", "JSON record", "old text", "old text with references inline", "new text", "backward",
            "forward")
 
@@ -34,7 +32,7 @@ def results(command: Sequence[object], rows: Iterable[Sequence[str]]) -> list[li
 
 def test_texts_verdicts_and_records_equal_those_of_apache_avro() -> None:
     try:
-        java.install(SOURCE, BUILD)
+        install()
     except Skip as reason:
         pytest.skip(str(reason))
     cases = [Generator(SEED * CASES + i).case() for i in range(CASES)]

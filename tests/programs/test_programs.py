@@ -1,7 +1,5 @@
 """Short runs of exactly-once programs that keep their state in the cluster, while a broker or worker is killed."""
 
-import os
-import random
 import subprocess
 import sys
 
@@ -9,10 +7,9 @@ import pytest
 
 from tests.harness.paths import ROOT
 from tests.harness.ports import free_port
+from tests.harness.seed import SEED
 from tests.programs import flink, java, supervisor, verdict
 from tests.support.registries import Skip
-
-SEED = int(os.environ.get("MOLDAU_SEED", random.randrange(1 << 31)))
 
 
 def install_or_skip(install):

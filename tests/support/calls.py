@@ -1,5 +1,6 @@
 """Calls of the protocol that several tests make, at one version each."""
 
+from tests.harness.waiting import wait_until
 from tests.support.batches import batch
 from tests.support.wire import Body, Connection
 
@@ -71,6 +72,11 @@ def as_librdkafka(connection):
 def metadata(connection, *names, create=True):
     """The error of each topic."""
     return [error for error, *_ in _metadata_topics(connection, names, create)]
+
+
+def wait_for_metadata(connection, topic):
+    """Waits until this broker knows a topic, which may have been created through another one."""
+    wait_until(lambda: metadata(connection, topic, create=False) == [0], f"the broker knows {topic}")
 
 
 def end_offset(connection, topic, partition=0):

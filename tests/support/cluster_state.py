@@ -38,3 +38,13 @@ def throttled(cluster, broker):
     """The throttling options that a broker tells of."""
     config = cluster("broker", "describe", broker, "-o", "json", to=broker).json["config"]
     return [name for name in config if "throttled" in name]
+
+
+def wait_until_fenced(cluster, broker, to=0):
+    """Waits until broker `to` reports it."""
+    wait_until(lambda: states(cluster, to).get(broker) == "fenced", f"broker {broker} is fenced")
+
+
+def kill_until_fenced(cluster, broker, to=0):
+    cluster.local("kill", broker)
+    wait_until_fenced(cluster, broker, to)

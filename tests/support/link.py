@@ -4,7 +4,6 @@ import contextlib
 import itertools
 import pathlib
 import struct
-import subprocess
 from collections.abc import Iterator, Sequence
 from typing import Any
 
@@ -18,6 +17,7 @@ from tests.harness.ports import free_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support import calls
 from tests.support.login import Login
+from tests.support.registries import Skip
 from tests.support.wire import Body, Connection
 
 KAFKA_SETTINGS = ("group.initial.rebalance.delay.ms=0\noffsets.topic.num.partitions=2\n"
@@ -64,7 +64,7 @@ def running_kafka(folder: pathlib.Path, settings: str = "", ids: Sequence[int] =
     """A running Apache Kafka. Skips the test if it can't be downloaded."""
     try:
         libraries = install_kafka()
-    except (OSError, subprocess.CalledProcessError) as error:
+    except Skip as error:
         pytest.skip(f"Apache Kafka can't be installed: {error}")
     with SourceKafka(libraries, folder, port or free_port(len(ids)), ids=ids) as kafka:
         kafka.make(KAFKA_SETTINGS + settings)

@@ -11,7 +11,7 @@ from typing import Any
 
 from tests.harness.local import Cluster
 from tests.harness.nodes import Nodes
-from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
+from tests.harness.waiting import TIMEOUT_SECONDS
 from tests.support import calls, wire
 from tests.support.login import Login
 
@@ -106,7 +106,7 @@ def add_listeners(nodes: Nodes) -> dict[int, str]:
 def leader_of_schemas(kafka_port: int) -> int:
     """-1 if it has none. Waits until this broker knows the topic, which another one may have just created."""
     with wire.Connection(kafka_port) as connection:
-        wait_until(lambda: calls.metadata(connection, TOPIC, create=False) == [0], f"the broker knows {TOPIC}")
+        calls.wait_for_metadata(connection, TOPIC)
         return int(calls.leaders(connection, TOPIC)[0])
 
 

@@ -7,6 +7,7 @@ import pytest
 
 from tests.harness.command import ERROR, OK, USAGE, moldau
 from tests.harness.local import Cluster
+from tests.support.skips import require_namespaces
 
 NOWHERE = "localhost:1"
 
@@ -71,6 +72,8 @@ def test_flags_win_over_variables_and_those_over_the_current_profile(user, runni
 
 
 def test_lab_and_local_ignore_the_current_profile(user, cluster, tmp_path):
+    require_namespaces()
+
     def is_read(*command, **variables):
         offline = ["unshare", "--map-root-user", "--net"]  # so that nothing listens at the default address
         result = moldau(*command, "--timeout", 0.1, under=offline, env={"XDG_CONFIG_HOME": str(tmp_path), **variables})

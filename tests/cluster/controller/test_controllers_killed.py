@@ -1,6 +1,6 @@
 """Any of three nodes killed, one after another: nothing that was acknowledged is lost.
 
-MOLDAU_KILLS says how many are killed (12), MOLDAU_SEED in which order (drawn anew each time).
+MOLDAU_KILLS says how many are killed (12), MOLDAU_SEED in which order (1).
 """
 
 import os
@@ -10,11 +10,11 @@ import time
 import pytest
 
 from tests.cluster.controller.acknowledged import History, Node, Writers
+from tests.harness.seed import SEED
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.cluster_state import ALL, states
 
 KILLS = int(os.environ.get("MOLDAU_KILLS", "12"))
-SEED = int(os.environ.get("MOLDAU_SEED", random.randrange(1 << 32)))
 DOWN_SECONDS = (0, 0.8)  # a new controller takes about half a second
 
 

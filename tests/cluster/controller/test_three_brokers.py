@@ -14,7 +14,18 @@ from tests.harness.nodes import Moldau
 from tests.harness.paths import BINARY
 from tests.harness.ports import controller_port, free_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support.cluster_state import ALL, health, leader, others, states, throttled, wait_until_healthy
+from tests.support.cluster_state import (
+    ALL,
+    health,
+    kill_until_fenced,
+    leader,
+    others,
+    states,
+    throttled,
+    wait_until_fenced,
+    wait_until_healthy,
+)
+from tests.support.skips import require_namespaces
 
 
 def test_nodes_that_move_are_found_again(three):
@@ -41,6 +52,7 @@ def test_nodes_that_move_are_found_again(three):
 
 def test_nodes_find_each_other_without_dns(three, tmp_path):
     """By /etc/hosts, as it is the system that resolves their names."""
+    require_namespaces()
     names = [f"moldau-{broker}" for broker in ALL]
     hosts, resolv = tmp_path / "hosts", tmp_path / "resolv.conf"
     hosts.write_text(f"127.0.0.1 localhost {' '.join(names)}\n", encoding="utf-8")
@@ -64,6 +76,7 @@ def mere_broker(three, tmp_path):
         port = free_port(4) + 3
         voters = ",".join(f"{b}@127.0.0.1:{controller_port(three.port + b)}" for b in ALL)
         nodes.write_properties(7, f"""node.id=7
+http.listener=
 process.roles=broker
 listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller_port(port)}
 controller.quorum.voters={voters}
@@ -135,7 +148,7 @@ def test_the_cluster_outlives_its_controller(three):
         now = wait_until(lambda a=asked, f=first: (l := leader(three, a)) and l[0] != f and l,
                          "a new controller")
         assert now[1] > epoch
-        wait_until(lambda a=asked, f=first: states(three, a)[f] == "fenced", "it is fenced")
+        wait_until_fenced(three, first, to=asked)
         told = three("cluster", "status", to=asked, code=ERROR)
         assert "DEGRADED  2/3 brokers" in told.out
         assert f"broker {first} is out of service" in told.err
@@ -152,7 +165,7 @@ def test_a_paused_broker_is_fenced_until_it_goes_on(three):
     paused = others(leader(three)[0])[0]
     asked = others(paused)[0]
     three.local("pause", paused)
-    wait_until(lambda: states(three, asked)[paused] == "fenced", "it is fenced")
+    wait_until_fenced(three, paused, to=asked)
     # The first of several brokers does not answer, the next one does.
     both = f"{three.address(paused)},{three.address(asked)}"
     assert three.run("topic", "list", "-b", both).code == OK
@@ -168,7 +181,7 @@ def test_a_controller_that_is_cut_off_is_followed(three):
     three.local("cut", other, first)
     now = wait_until(lambda: (l := leader(three, one)) and l[0] != first and l, "a new controller")
     assert now[1] > epoch
-    wait_until(lambda: states(three, one)[first] == "fenced", "who is cut off is fenced")
+    wait_until_fenced(three, first, to=one)
     assert [row["cut_from"] for row in three.status()][first] == [one, other]
     three("topic", "create", "meanwhile", to=one)
     three.local("heal")
@@ -208,8 +221,7 @@ def test_a_broker_that_is_gone_can_be_forgotten(three):
     three.start()
     gone = others(leader(three)[0])[0]
     asked = others(gone)[0]
-    three.local("kill", gone)
-    wait_until(lambda: states(three, asked)[gone] == "fenced", "it is fenced")
+    kill_until_fenced(three, gone, to=asked)
     assert three("broker", "unregister", gone, to=asked).out == f"unregistered broker {gone}\n"
     wait_until(lambda: gone not in states(three, asked), "it is forgotten")
     assert "can't unregister broker 9" in three("broker", "unregister", 9, to=asked,
@@ -229,8 +241,7 @@ def test_a_topic_with_more_replicas_than_can_be_in_sync(three):
     assert "HEALTHY" in three("cluster", "status").out
     gone = others(leader(three)[0])[0]
     asked = others(gone)[0]
-    three.local("kill", gone)
-    wait_until(lambda: states(three, asked)[gone] == "fenced", "it is fenced")
+    kill_until_fenced(three, gone, to=asked)
     three("broker", "unregister", gone, to=asked)
     wait_until(lambda: gone not in states(three, asked), "it is forgotten")
     for topic in ("narrow", "asks-for-more-than-it-has"):
@@ -328,8 +339,7 @@ def test_partitions_move_with_what_they_hold(three):
 
     # Nobody can follow who is not there: the move goes on until it is cancelled.
     before = replicas(three, "pairs")[0]
-    three.local("kill", 0)
-    wait_until(lambda: states(three, to=1).get(0) == "fenced", "broker 0 is fenced")
+    kill_until_fenced(three, 0, to=1)
     late = three("partition", "move", "pairs:0", "--to", f"0,{before[1]}", "--within", 2, to=1,
                  code=TIMEOUT)
     assert "were not moved in time" in late.err and "partition cancel" in late.err

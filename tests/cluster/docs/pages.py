@@ -15,6 +15,7 @@ from typing import NamedTuple
 from tests.harness.command import environment
 from tests.harness.paths import BINARY, ROOT
 from tests.harness.waiting import TIMEOUT_SECONDS
+from tests.support.skips import require_namespaces
 
 PARTS = re.compile(r"^<!-- (?P<directive>not run|wait until|until Ctrl-C):? ?(?P<argument>.*?) -->$"
                    r"|^```(?P<language>\w*)\n(?P<fenced>(?s:.*?))^```$"
@@ -158,6 +159,7 @@ def prepare(folder):
 
 def run(steps, folder):
     """Runs the steps in new namespaces: the default ports are free, no other host is reachable, no process survives."""
+    require_namespaces()
     variables = prepare(folder)
     (folder / "steps.sh").write_text(script_of(steps), encoding="utf-8")
     isolated = ["unshare", "--map-root-user", "--net", "--pid", "--fork", "--mount-proc", "--kill-child"]

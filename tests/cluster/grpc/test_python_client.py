@@ -5,7 +5,6 @@ import datetime
 import itertools
 import json
 import os
-import pathlib
 import re
 import signal
 import socket
@@ -21,10 +20,10 @@ from tests.cluster.conftest import OPEN_AND_SECURE
 from tests.harness.paths import ROOT
 from tests.harness.ports import controller_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support.registries import Skip, install_step, python_environment
+from tests.support.python_client import install_dependencies
+from tests.support.registries import Skip
 
 SETTINGS = ["group.initial.rebalance.delay.ms=0"]
-REQUIREMENTS = pathlib.Path(__file__).with_name("python_client_requirements.txt")
 
 
 def address(cluster, broker=0):
@@ -308,13 +307,12 @@ def test_a_program_flushes_its_records_at_exit(broker):
 
 
 def test_pip_installs_it_from_the_repository_and_the_first_example_runs(broker, tmp_path):
-    environment = ROOT / "build/python-client"
     try:
-        python_environment(environment, REQUIREMENTS)
-        install_step([environment / "bin/pip", "install", "--quiet", "--no-deps", "--force-reinstall",
-                      f"git+file://{ROOT}#subdirectory=python"], environment={"PIP_CONSTRAINT": str(REQUIREMENTS)})
+        environment = install_dependencies()
     except Skip as reason:
         pytest.skip(str(reason))
+    subprocess.run([environment / "bin/pip", "install", "--quiet", "--no-deps", "--force-reinstall", "--no-index",
+                    "--no-build-isolation", f"git+file://{ROOT}#subdirectory=python"], check=True)
     subprocess.run([environment / "bin/pip", "check"], check=True)
     page = (ROOT / "docs/python.md").read_text(encoding="utf-8")
     example = re.search(r"```python\n(.*?)```", page, re.DOTALL)[1]

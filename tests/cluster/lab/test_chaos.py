@@ -1,15 +1,13 @@
 """./dev chaos for a minute: faults, and a verdict; and that the verdict can be a bad one."""
 
 import json
-import os
-import random
 import subprocess
 
 from tests.harness.command import USAGE, environment, moldau
 from tests.harness.paths import BINARY, ROOT
+from tests.harness.seed import SEED
 
 GOOD, BAD, INVALID = 0, 1, 2
-SEED = int(os.environ.get("MOLDAU_SEED", random.randrange(1 << 31)))
 
 
 def chaos(tmp_path, *arguments):

@@ -3,7 +3,6 @@
 SOURCE_KAFKA_RELEASE selects another release before 4.0."""
 
 import os
-import subprocess
 from collections.abc import Iterator
 
 import confluent_kafka
@@ -15,6 +14,7 @@ from tests.harness.ports import free_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.harness.zookeeper_kafka import BROKER, ZooKeeperKafka, install_zookeeper_kafka
 from tests.support.link import KAFKA_SETTINGS, wait_for_end, wait_for_failure, wait_for_syncs
+from tests.support.registries import Skip
 
 RELEASE = os.environ.get("SOURCE_KAFKA_RELEASE", "2.1.1")
 
@@ -23,7 +23,7 @@ RELEASE = os.environ.get("SOURCE_KAFKA_RELEASE", "2.1.1")
 def old_nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ZooKeeperKafka]:
     try:
         libraries = install_zookeeper_kafka(RELEASE)
-    except (OSError, subprocess.CalledProcessError) as error:
+    except Skip as error:
         pytest.skip(f"Apache Kafka {RELEASE} can't be installed: {error}")
     with ZooKeeperKafka(libraries, tmp_path_factory.mktemp("old") / "nodes", free_port(2)) as nodes:
         nodes.make()

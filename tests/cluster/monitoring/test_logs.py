@@ -5,7 +5,7 @@ import subprocess
 
 from tests.harness.paths import ROOT
 from tests.harness.waiting import wait_until
-from tests.support.cluster_state import leader, others, states
+from tests.support.cluster_state import leader, others, wait_until_fenced
 
 PAGE = (ROOT / "docs/log-messages.md").read_text(encoding="utf-8")
 
@@ -54,7 +54,7 @@ def test_a_broker_that_hung_logs_its_lost_session(three):
     hung = others(leader(three)[0])[0]
     observer = others(hung)[0]
     three.local("pause", hung)
-    wait_until(lambda: states(three, observer)[hung] == "fenced", "it is fenced")
+    wait_until_fenced(three, hung, to=observer)
     three.local("resume", hung)
     log = three.folder / f"broker-{hung}/broker.log"
     wait_until(lambda: "] session restored" in log.read_text(encoding="utf-8"), "it has a session again")

@@ -5,7 +5,7 @@ import time
 
 from tests.harness.command import TIMEOUT
 from tests.harness.waiting import wait_until
-from tests.support.cluster_state import states, throttled
+from tests.support.cluster_state import kill_until_fenced, states, throttled
 
 
 def replicas(cluster, topic):
@@ -40,8 +40,7 @@ def test_the_throttle_of_a_move_is_off_on_a_broker_that_was_down(three):
     three.start()
     three("topic", "create", "pairs", "-r", 2)
     down, other = replicas(three, "pairs")
-    three.local("kill", down)
-    wait_until(lambda: states(three, to=other).get(down) == "fenced", "it is fenced")
+    kill_until_fenced(three, down, to=other)
     # Another order of the same replicas needs no data.
     three("partition", "move", "pairs:0", "--to", f"{other},{down}", "--throttle", 1_000_000,
           "--within", 20, to=other)

@@ -172,7 +172,7 @@ class Walk:
         self.cluster("group", "seek", GROUP, name, "--to", "beginning")
         for broker in BROKERS:
             with self.cluster.connect(broker) as admin:
-                wait_until(lambda: calls.metadata(admin, name, create=False) == [0], f"it knows {name}")  # noqa: B023
+                calls.wait_for_metadata(admin, name)
         return topic
 
 

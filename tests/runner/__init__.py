@@ -1,0 +1,1 @@
+"""Finds, runs and counts the tests of ./dev test."""

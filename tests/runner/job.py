@@ -1,0 +1,83 @@
+"""One test file or program, run in its own namespaces and temporary folder."""
+
+import dataclasses
+import enum
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import time
+from collections.abc import Mapping, Sequence
+
+from tests.harness import namespaces
+from tests.harness.children import kill_after, spawn
+from tests.harness.paths import ROOT
+from tests.runner import results
+
+
+class Kind(enum.Enum):
+    PROGRAM = enum.auto()  # GoogleTest, or a simulation that counts as one test
+    PYTEST = enum.auto()
+    CLIENTS = enum.auto()
+
+
+@dataclasses.dataclass(frozen=True)
+class Job:
+    group: str
+    name: str
+    kind: Kind
+    command: Sequence[str]
+    cwd: pathlib.Path = ROOT
+    timeout_seconds: float = 1800
+
+
+@dataclasses.dataclass(frozen=True)
+class Outcome:
+    count: results.Count
+    output: str
+    seconds: float
+    cpu_seconds: float
+
+
+def run(job: Job, reports: pathlib.Path, environment: Mapping[str, str]) -> Outcome:
+    """Leaves its output and report in `reports`, and its temporary files only if it fails."""
+    log, report = (reports / f"{job.name.replace('/', '.')}.{suffix}" for suffix in ("log", "xml"))
+    report.unlink(missing_ok=True)
+    scratch = pathlib.Path(tempfile.mkdtemp(prefix="moldau-"))
+    variables = {**environment, "TMPDIR": str(scratch), "TEST_TMPDIR": f"{scratch}/", "GTEST_OUTPUT": f"xml:{report}"}
+    options = [f"--junitxml={report}", f"--basetemp={scratch}/pytest"] if job.kind == Kind.PYTEST else []
+    started = time.monotonic()
+    with log.open("wb") as file:
+        process = spawn([*namespaces.isolated(), *job.command, *options], cwd=job.cwd, env=variables,
+                        stdin=subprocess.DEVNULL, stdout=file, stderr=file)
+    with kill_after(process, job.timeout_seconds):
+        _, status, usage = os.wait4(process.pid, 0)
+        process.returncode = os.waitstatus_to_exitcode(status)
+    seconds = time.monotonic() - started
+    output = log.read_text(encoding="utf-8", errors="replace")
+
+    count = _count(job, report, output, process.returncode)
+    if seconds >= job.timeout_seconds:
+        output += f"{job.name} was killed after its timeout of {job.timeout_seconds:g} s\n"
+    if count.failed:
+        output += f"The temporary files of {job.name} are in {scratch}\n"
+    else:
+        shutil.rmtree(scratch, ignore_errors=True)
+    return Outcome(count, output, seconds, usage.ru_utime + usage.ru_stime)
+
+
+def _count(job: Job, report: pathlib.Path, output: str, exit_code: int) -> results.Count:
+    if job.kind == Kind.CLIENTS:
+        count = results.from_client_suites(output)
+    elif report.exists():
+        count = results.from_junit(report)
+    else:
+        count = results.Count(passed=int(job.kind == Kind.PROGRAM and exit_code == 0))
+    # A leak, or a crash after the last test, is in no report.
+    if exit_code != 0 and not count.failed:
+        count.failed.append(f"exit code {exit_code}")
+    elif count == results.Count():
+        count.failed.append("no test ran")
+    return results.Count(count.passed, [f"{job.name}: {test}" for test in count.failed],
+                         [f"{job.name}: {test}" for test in count.skipped])

@@ -1,0 +1,60 @@
+"""Runs jobs in parallel, and shows their progress."""
+
+import collections
+import concurrent.futures
+import os
+import pathlib
+from collections.abc import Callable, Mapping, Sequence
+
+from tests.harness import namespaces, ports
+from tests.runner.job import Job, Outcome, run
+from tests.runner.results import Count
+
+CPUS = len(os.sched_getaffinity(0))
+PROGRESS_SECONDS = 15
+
+
+def worker_count() -> int:
+    """Most tests mostly wait. In a shared network each worker needs a range of ports."""
+    return min(2 * CPUS + 1, ports.RANGES if namespaces.why_unavailable() else 16)
+
+
+def next_job(pending: Sequence[Job], running: Sequence[Job], cpus: int = CPUS) -> Job | None:
+    """Simulations never wait, so they get half of the processors while other tests remain, and then all."""
+    simulation = next((job for job in pending if job.group == "sim"), None)
+    other = next((job for job in pending if job.group != "sim"), None)
+    max_simulations = max(cpus // 2, 1) if other else cpus
+    return simulation if simulation and sum(job.group == "sim" for job in running) < max_simulations else other
+
+
+def run_all(jobs: Sequence[Job], reports: pathlib.Path, environment: Mapping[str, str],
+            progress: Callable[[str], None]) -> Count:
+    reports.mkdir(parents=True, exist_ok=True)
+    pending, idle = list(jobs), list(range(worker_count()))
+    running: dict[concurrent.futures.Future[Outcome], tuple[Job, int]] = {}
+    cpu_seconds: dict[str, float] = collections.defaultdict(float)
+    total = Count()
+    with concurrent.futures.ThreadPoolExecutor(len(idle)) as threads:
+        while pending or running:
+            while idle and (job := next_job(pending, [job for job, _ in running.values()])):
+                pending.remove(job)
+                worker = idle.pop()
+                port_range = {ports.RANGE_VARIABLE: str(worker)} if namespaces.why_unavailable() else {}
+                running[threads.submit(run, job, reports, {**environment, **port_range})] = job, worker
+            done, _ = concurrent.futures.wait(running, PROGRESS_SECONDS, concurrent.futures.FIRST_COMPLETED)
+            if not done:
+                progress(f"running {', '.join(job.name for job, _ in running.values())}")
+            for future in done:
+                job, worker = running.pop(future)
+                idle.append(worker)
+                outcome = future.result()
+                total.add(outcome.count)
+                cpu_seconds[job.group] += outcome.cpu_seconds
+                progress(f"{len(jobs) - len(pending) - len(running)}/{len(jobs)} {_summary(job, outcome)}")
+    progress(f"CPU time: {', '.join(f'{group} {seconds:.0f} s' for group, seconds in cpu_seconds.items())}")
+    return total
+
+
+def _summary(job: Job, outcome: Outcome) -> str:
+    line = f"{job.name} ({outcome.count}; {outcome.seconds:.0f} s, CPU {outcome.cpu_seconds:.0f} s)"
+    return f"FAILED {line}\n{outcome.output}" if outcome.count.failed else f"ok {line}"
