@@ -51,7 +51,7 @@ TEST(Descriptors, HalfOfThemAreNotForConnections) {
 }
 
 TEST(Descriptors, AFileIsRefusedWhileADirectoryCanStillBeSynced) {
-    const std::string root = "/tmp/moldau.descriptors." + std::to_string(::getpid());
+    const std::string root = testing::TempDir() + "descriptors." + std::to_string(::getpid());
     const auto disk = posix_disk();
     ASSERT_TRUE(disk->make_directories(root).ok());
     EXPECT_EQ(in_child([&] {

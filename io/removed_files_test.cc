@@ -1,6 +1,7 @@
 // These tests remove files through the real Disk, as logs remove their segments.
 #include "io/removed_files.h"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -148,10 +149,13 @@ TEST_F(RemovedFilesTest, RemovingASymlinkKeepsItsTarget) {
 
 TEST_F(RemovedFilesTest, AStopDoesNotWaitForTheSteps) {
     make("f", large);
-    EXPECT_TRUE(disk_->remove(at("f")).ok());
-    const auto begin = std::chrono::steady_clock::now();
-    disk_.reset();
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, milliseconds(3000));
+    {
+        // O_PATH shows the file's size without counting as an open descriptor.
+        const Descriptor observer(::open(at("f").c_str(), O_PATH));
+        EXPECT_TRUE(disk_->remove(at("f")).ok());
+        disk_.reset();
+        EXPECT_GT(removed_bytes(), 0) << "the stop has run all steps";
+    }
     EXPECT_EQ(removed_bytes(), 0);
 }
 

@@ -1,6 +1,7 @@
 // Requests and responses that exceed the memory budget, and clients that hold on to memory.
 #include <grpcpp/grpcpp.h>
 
+#include <future>
 #include <thread>
 
 #include "base/endian.h"
@@ -13,7 +14,6 @@ namespace tests {
 namespace {
 
 namespace v1 = moldau::broker::v1;
-using std::chrono::steady_clock;
 
 constexpr size_t mib = 1 << 20;
 
@@ -66,10 +66,15 @@ TEST_F(MemoryTest, LargeRequestsAreServedOneAfterTheOther) {
 TEST_F(MemoryTest, StalledRequestsGiveWay) {
     std::vector<Peer> peers;
     for (int i = 0; i < 4; ++i) peers.push_back(stalled(12 * mib));
-    const auto start_time = steady_clock::now();
-    produce_one(100'000);
-    EXPECT_LT(steady_clock::now() - start_time, std::chrono::seconds(2))
-        << "small ones always pass";
+    auto small = std::async(std::launch::async, [this] { produce_one(100'000); });
+    const auto is_served = [&] {
+        return small.wait_for(std::chrono::milliseconds(200)) == std::future_status::ready;
+    };
+    // While the first request makes progress, it keeps its memory and the other three wait.
+    const base::Bytes step(mib / 16);
+    for (size_t sent = 0; sent < 10 * mib && !is_served(); sent += step.size())
+        peers[0].write(step);
+    EXPECT_TRUE(is_served()) << "small ones always pass";
     produce_one(10 * mib);
 }
 
@@ -101,9 +106,7 @@ TEST_F(MemoryTest, AStopDoesNotWaitForClientsThatDoNotRead) {
     request.set_topic("t");
     const auto stream = broker_->FetchStream(&context, request);
     stream->WaitForInitialMetadata();
-    const auto start_time = steady_clock::now();
-    stop();
-    EXPECT_LT(steady_clock::now() - start_time, std::chrono::seconds(5));
+    stop();  // the client reads only after this returns
     v1::FetchReply reply;
     while (stream->Read(&reply)) continue;
     EXPECT_EQ(stream->Finish().error_code(), grpc::StatusCode::UNAVAILABLE);

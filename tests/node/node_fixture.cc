@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "base/endian.h"
+#include "io/descriptor.h"
 #include "kafka/messages/create_topics.h"
 #include "kafka/records/batch.h"
 #include "kafka/records/builder.h"
@@ -117,14 +118,17 @@ void NodeTest::create_topic(const std::string& name, int32_t partitions,
 }
 
 uint16_t free_port() {
-    const int descriptor = ::socket(AF_INET, SOCK_STREAM, 0);
+    // A listener with SO_REUSEADDR may bind the port too, but the kernel assigns it to no socket.
+    static std::vector<io::Descriptor> reservations;
+    const int descriptor = reservations.emplace_back(::socket(AF_INET, SOCK_STREAM, 0)).get();
+    const int on = 1;
+    CHECK(::setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0);
     sockaddr_in address{};
     address.sin_family = AF_INET;
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     socklen_t size = sizeof address;
     CHECK(::bind(descriptor, reinterpret_cast<sockaddr*>(&address), size) == 0);
     CHECK(::getsockname(descriptor, reinterpret_cast<sockaddr*>(&address), &size) == 0);
-    ::close(descriptor);
     return ntohs(address.sin_port);
 }
 

@@ -78,7 +78,7 @@ class NodeTest : public testing::Test {
     std::unique_ptr<Peer> client_;
 };
 
-/// One that nobody listened on a moment ago.
+/// A port without a listener, reserved until this program exits.
 uint16_t free_port();
 /// A batch of records with these values.
 base::Bytes batch_of(const std::vector<std::string>& values);
