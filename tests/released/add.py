@@ -23,8 +23,8 @@ def lists(scratch: pathlib.Path) -> dict[str, tuple[str, List]]:
     cluster.port = free_port(4)
     authorizing.port = cluster.port + 3
     try:
-        answers.in_trouble(cluster)
         answers.with_an_authorizer(authorizing)
+        answers.in_trouble(cluster)
         codes, keys = answers.exit_codes_and_json(cluster, authorizing)
         return {
             "kafka-apis": ("Versions of the Kafka protocol's APIs", interface.kafka_apis(cluster)),

@@ -9,7 +9,7 @@ from typing import Any
 from tests.harness.command import CommandResult, moldau
 from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
-from tests.released import sample_access, sample_transactions
+from tests.released import sample_access, sample_groups, sample_link, sample_schemas, sample_transactions
 from tests.released.lists import List
 from tests.support.web import get
 
@@ -49,7 +49,7 @@ COMMANDS = [
     ("lab steady", "orders --seconds 0.1"),
     ("broker unregister", "2"),
 ]
-# On a single broker that has an authorizer and an open transaction.
+# On a single broker that has an authorizer, an open transaction, groups of each type, schemas and a link.
 WITH_AN_AUTHORIZER = [
     ("transaction list", ""),
     ("transaction list", "--hanging"),
@@ -70,6 +70,21 @@ WITH_AN_AUTHORIZER = [
     ("user delete", "ann"),
     ("cluster features", ""),
     ("cluster features upgrade", "--dry-run"),
+    ("group describe", sample_groups.CONSUMER_GROUP),
+    ("group describe", sample_groups.SHARE_GROUP),
+    ("group config", sample_groups.SHARE_GROUP),
+    ("consume", f"{sample_groups.TOPIC} --share {sample_groups.SHARE_GROUP} --count 1"),
+    ("topic trim", f"{sample_groups.TOPIC} --to end --dry-run"),
+    ("schema list", ""),
+    ("schema show", "customer"),
+    ("schema show", "missing"),
+    ("schema config", "order"),
+    ("schema delete", "payment --yes"),
+    ("link list", ""),
+    ("link status", sample_link.LINK),
+    ("link status", "missing"),
+    ("balance status", ""),
+    ("balance plan", ""),
 ]
 WITHOUT_A_CLUSTER = [
     ("topic", ""),
@@ -97,8 +112,14 @@ def in_trouble(cluster: Cluster) -> None:
 
 
 def with_an_authorizer(cluster: Cluster) -> None:
-    """Starts it, and opens a transaction."""
-    cluster.start(*sample_access.OPTIONS)
+    """Starts it, and writes what WITH_AN_AUTHORIZER needs."""
+    cluster.start(*sample_access.OPTIONS, *sample_groups.OPTIONS)
+    sample_groups.write(cluster)
+    sample_schemas.write(cluster)
+    login = cluster.folder / "registry.properties"
+    login.write_text(f"basic.auth.user.info={sample_schemas.USER}:{sample_schemas.PASSWORD}\n", encoding="ascii")
+    cluster.login = ["--command-config", login]
+    sample_link.write(cluster, cluster.folder.with_name("source"))
     sample_transactions.write(cluster)
 
 

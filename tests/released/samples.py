@@ -10,7 +10,15 @@ from typing import Any
 
 from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
-from tests.released import sample_access, sample_compaction, sample_journal, sample_link, sample_transactions
+from tests.released import (
+    sample_access,
+    sample_compaction,
+    sample_groups,
+    sample_journal,
+    sample_link,
+    sample_schemas,
+    sample_transactions,
+)
 from tests.support.batches import batch
 from tests.support.calls import leaders, produce
 from tests.support.web import Metrics
@@ -29,7 +37,7 @@ LARGEST_OPTION_BYTES = 30_000
 BROKER_KIND = 4
 DELETED = 12
 OPTIONS = ("--set=balancer.enable=false",  # a sample records where its replicas are
-           *sample_access.OPTIONS, *sample_compaction.OPTIONS, *sample_transactions.OPTIONS)
+           *sample_access.OPTIONS, *sample_compaction.OPTIONS, *sample_groups.OPTIONS, *sample_transactions.OPTIONS)
 
 
 def write(folder: pathlib.Path, scratch: pathlib.Path) -> None:
@@ -42,6 +50,7 @@ def write(folder: pathlib.Path, scratch: pathlib.Path) -> None:
                 fill(cluster)
                 producer = produce_numbered(cluster)
                 sample = {"producer": producer, "told": tell(cluster), "compacted": sample_compaction.write(cluster),
+                          "schemas": sample_schemas.write(cluster), "groups": sample_groups.write(cluster),
                           "access": sample_access.write(cluster), "transactions": sample_transactions.write(cluster),
                           "link": sample_link.write(cluster, scratch / f"{nodes}-{end}-source")}
                 synced_sizes = sample_journal.write(cluster)

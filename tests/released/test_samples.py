@@ -6,12 +6,20 @@ import pytest
 
 from tests.harness.command import OK
 from tests.harness.waiting import wait_until
-from tests.released import sample_access, sample_compaction, sample_journal, sample_link, sample_transactions, samples
+from tests.released import (
+    sample_access,
+    sample_compaction,
+    sample_groups,
+    sample_journal,
+    sample_link,
+    sample_schemas,
+    sample_transactions,
+    samples,
+)
 from tests.released.lists import HERE
 from tests.released.samples import leader, tell, unpack
 from tests.support.calls import produce
 from tests.support.web import Metrics
-from tests.support.wire import Body
 
 OPTIONS = ("--set=offsets.retention.minutes=2147483647",  # what was committed is as old as the release
            *samples.OPTIONS)
@@ -22,15 +30,16 @@ OPTIONS = ("--set=offsets.retention.minutes=2147483647",  # what was committed i
 def test_data_of_a_release_opens_whole_and_is_compacted(path, tmp_path):
     cluster, sample = unpack(path, tmp_path / "cluster")
     try:
-        cluster.start(*OPTIONS)
+        # A sample lacks its server.properties, in which releases up to 0.3.0 set this for a single broker.
+        cluster.start(*OPTIONS, *(["--set=min.insync.replicas=1"] if cluster.brokers == 1 else []))
         wait_until(lambda: cluster.run("cluster", "status").code == OK, "the cluster is healthy")
         assert not list(missing(sample["told"], tell(cluster)))
         retry_is_known(cluster, **sample["producer"])
         is_compacted(cluster, "ledger", sample["told"]["records"]["ledger"])
+        if "link" in sample:  # from 0.3.0 on
+            has_links_schemas_and_new_groups(cluster, sample)
         if "transactions" in sample:  # from 0.2.0 on
             has_the_later_features(cluster, sample)
-        if "link" in sample:  # from 0.3.0 on
-            sample_link.check(cluster, sample["link"])
         continues_with_the_consumer_protocol(cluster, "billing", sample["told"]["groups"]["billing"])
     finally:
         cluster.close()
@@ -46,15 +55,17 @@ def has_the_later_features(cluster, sample):
         sample_access.check_logins(cluster, OPTIONS)
 
 
+def has_links_schemas_and_new_groups(cluster, sample):
+    sample_link.check(cluster, sample["link"])
+    assert not list(missing(sample["schemas"]["listed"], sample_schemas.listed(cluster)))
+    sample_schemas.check_ids(cluster, sample["schemas"])
+    assert not list(missing(sample["groups"], sample_groups.listed(cluster)))
+    sample_groups.check_redelivery(cluster)
+
+
 def continues_with_the_consumer_protocol(cluster, group, committed):
     """The features have been upgraded."""
-    def joins(broker):
-        request = Body("ConsumerGroupHeartbeat", 1).string(group, "member").i32(0).string(None, None).i32(60_000)
-        request.array(["orders"], Body.string).string(None, None).array([])
-        with cluster.connect(broker) as connection:
-            response = connection.call(request.tags())
-        return (response.i32(), response.i16()) == (0, 0)
-    wait_until(lambda: any(joins(broker) for broker in range(cluster.brokers)), "a member joins")
+    sample_groups.join_consumer_group(cluster, group, "orders")
     described, = cluster("group", "describe", group, "-o", "json").json
     assert (described["type"], len(described["members"])) == ("consumer", 1)
     assert [[p["topic"], p["partition"], p["committed"]] for p in described["partitions"]
