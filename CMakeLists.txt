@@ -1,4 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
+set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Debug, RelWithDebInfo or None")
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "Compiler flags of the Release build type")
 project(moldau VERSION 0.4.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
@@ -8,18 +10,26 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 
+option(MOLDAU_DEVELOPMENT "Build tests and benchmarks too, treat warnings as errors, and link with mold" OFF)
+
 include(Packages)
 include(Moldau)
 include(Fuzz)
 
-enable_testing()
+if(MOLDAU_DEVELOPMENT)
+    enable_testing()
+else()
+    set(only_on_demand EXCLUDE_FROM_ALL)
+endif()
 # The layers, lowest first; tests/layering.py holds the list of who may include whom.
 foreach(folder base proto security config io kafka metadata kafka_client storage/store storage controller replication
         coordination groups link share transactions registry broker client cli lab app bench examples tests)
     if(EXISTS ${CMAKE_SOURCE_DIR}/${folder}/CMakeLists.txt)
-        add_subdirectory(${folder})
+        add_subdirectory(${folder} ${only_on_demand})
     endif()
 endforeach()
+add_custom_target(moldau_product ALL)
+add_dependencies(moldau_product moldau moldau_client)
 # What tests of whole processes run, and benchmarks: all but unit tests and simulations.
 add_custom_target(moldau_process_programs)
 add_dependencies(moldau_process_programs moldau moldau_disk_shim moldau_clock_shim moldau_sleep_shim grpc_example

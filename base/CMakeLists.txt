@@ -1,5 +1,5 @@
 set(for_clang "")
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND fmt_VERSION_MAJOR EQUAL 9)
     set(for_clang compiled_elsewhere.cc)
 endif()
 moldau_library(base

@@ -1,11 +1,17 @@
 # One library a folder, which links only what its layer may include, and one test program beside it.
 
 add_library(moldau_options INTERFACE)
+if(MOLDAU_DEVELOPMENT)
+    set(MOLDAU_WARNINGS -Wall -Wextra -Werror)
+else()
+    # The sources also compile with Debian 12's libraries, which lack the replacements of deprecated functions.
+    set(MOLDAU_WARNINGS -Wno-deprecated-declarations)
+endif()
 target_include_directories(moldau_options INTERFACE ${CMAKE_SOURCE_DIR})
 # What is off for GNU alone: g++ 12 warns wrongly about "text" + std::to_string(i).
 # -Wno-missing-field-initializers: it also fires on designated initializers, which leave out what has
 # a default on purpose.
-target_compile_options(moldau_options INTERFACE -Wall -Wextra -Werror
+target_compile_options(moldau_options INTERFACE ${MOLDAU_WARNINGS}
                        $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict;-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>
                        -Wno-missing-field-initializers
                        -fno-omit-frame-pointer -pthread)
@@ -13,7 +19,13 @@ target_compile_options(moldau_options INTERFACE -Wall -Wextra -Werror
 target_compile_options(moldau_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1048576>)
 # Linking fmt defines this, and g++ requires the same definitions in all files that share a precompiled header.
 target_compile_definitions(moldau_options INTERFACE FMT_SHARED)
-target_link_options(moldau_options INTERFACE -fuse-ld=mold)
+if(fmt_VERSION_MAJOR GREATER_EQUAL 11)
+    # Otherwise fmt/core.h no longer declares fmt::format.
+    target_compile_definitions(moldau_options INTERFACE FMT_DEPRECATED_HEAVY_CORE)
+endif()
+if(MOLDAU_DEVELOPMENT)
+    target_link_options(moldau_options INTERFACE -fuse-ld=mold)
+endif()
 
 # Compiling a large unit takes up to 4 GiB. More jobs than processors only compete for their caches.
 cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
@@ -56,29 +68,35 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
 
+# This header declares an internal function of fmt 9.
+if(fmt_VERSION_MAJOR EQUAL 9)
+    set(fmt_header <base/compiled_elsewhere.h>)
+endif()
+
 # moldau_headers(NAME [OPTIONS ...] [DEPS ...] [HEADERS ...])
 # For moldau_use_headers(TARGET NAME), where TARGET is compiled with the same options.
 function(moldau_headers name)
     if(MOLDAU_PRECOMPILE)
         cmake_parse_arguments(arg "" "" "OPTIONS;DEPS;HEADERS" ${ARGN})
         file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/${name}.cc CONTENT "")
-        add_library(${name} OBJECT ${CMAKE_BINARY_DIR}/${name}.cc)
+        add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/${name}.cc)
         target_compile_options(${name} PRIVATE ${arg_OPTIONS})
         target_link_libraries(${name} PRIVATE moldau_options absl::any_invocable absl::statusor ${arg_DEPS})
         set(headers
             <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <set> <span> <string> <variant> <vector>
             <absl/container/flat_hash_map.h> <absl/functional/any_invocable.h> <absl/status/statusor.h>
-            <base/compiled_elsewhere.h> ${arg_HEADERS})
+            ${fmt_header} ${arg_HEADERS})
         target_precompile_headers(${name} PRIVATE ${headers})
         # No two compilations give the same bytes. ccache goes by this file instead, so that one checkout can use
         # what another one has compiled.
         set(made cmake_pch.hxx.gch)
-        set(compiler g++-12)
+        string(REGEX MATCH "^[0-9]+" major ${CMAKE_CXX_COMPILER_VERSION})
+        set(compiler g++-${major} libstdc++-${major}-dev)
         if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
             set(made cmake_pch.hxx.pch)
-            set(compiler clang-16)
+            set(compiler clang-${major} libstdc++-12-dev)
         endif()
-        execute_process(COMMAND dpkg-query --show ${compiler} libc6-dev libstdc++-12-dev libabsl-dev libfmt-dev libgmock-dev
+        execute_process(COMMAND dpkg-query --show ${compiler} libc6-dev libabsl-dev libfmt-dev libgmock-dev
                         OUTPUT_VARIABLE versions ERROR_QUIET)
         if(versions)
             file(SHA256 ${CMAKE_SOURCE_DIR}/base/compiled_elsewhere.h own)
@@ -201,6 +219,10 @@ function(moldau_link_optimized_first program)
         get_property(deps TARGET ${library} PROPERTY INTERFACE_LINK_LIBRARIES)
         list(APPEND pending ${deps})
     endwhile()
+    if(NOT MOLDAU_DEVELOPMENT)
+        # Unlike mold, GNU ld orders the members of archives by when they are first needed.
+        list(TRANSFORM optimized REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
+    endif()
     set_target_properties(${program} PROPERTIES LINK_LIBRARIES "${optimized};${direct}")
 endfunction()
 

@@ -87,7 +87,7 @@ moldau_test(checker_sim
 foreach(shim disk_shim clock_shim)
     add_library(moldau_${shim} SHARED shims/${shim}.cc)
     set_target_properties(moldau_${shim} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
-    target_compile_options(moldau_${shim} PRIVATE -Wall -Wextra -Werror -fno-sanitize=all)
+    target_compile_options(moldau_${shim} PRIVATE ${MOLDAU_WARNINGS} -fno-sanitize=all)
     target_link_options(moldau_${shim} PRIVATE -fno-sanitize=all)
     target_link_libraries(moldau_${shim} PRIVATE dl)
 endforeach()

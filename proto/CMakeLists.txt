@@ -35,6 +35,9 @@ endforeach()
 list(TRANSFORM hot REPLACE ".+" "${generated}/proto/\\0.cc")
 list(TRANSFORM cold REPLACE ".+" "${generated}/proto/\\0.cc")
 moldau_library(proto SOURCES ${hot} COLD ${cold} DEPS protobuf::libprotobuf)
+# controller.pb.h includes it. The two libraries link each other, so Make may build either first.
+add_dependencies(moldau_proto generated_proto_raft_pb_h)
+add_dependencies(moldau_proto_cold generated_proto_raft_pb_h)
 target_include_directories(moldau_proto SYSTEM PUBLIC ${generated})
 
 # The services, apart from the messages: most who read messages need no gRPC.

@@ -7,6 +7,6 @@ add_subdirectory(programs/avro_library)
 # Preloaded into brokers by tests of whole processes. Like the lab's shims, it uses no sanitizer.
 add_library(moldau_sleep_shim SHARED shims/sleep_shim.cc)
 set_target_properties(moldau_sleep_shim PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
-target_compile_options(moldau_sleep_shim PRIVATE -Wall -Wextra -Werror -fno-sanitize=all)
+target_compile_options(moldau_sleep_shim PRIVATE ${MOLDAU_WARNINGS} -fno-sanitize=all)
 target_link_options(moldau_sleep_shim PRIVATE -fno-sanitize=all)
 target_link_libraries(moldau_sleep_shim PRIVATE dl)

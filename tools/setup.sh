@@ -10,7 +10,7 @@ usage_error() {
 }
 
 installed() {
-    [[ $(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null) == installed ]]
+    [[ $(dpkg-query -W -f ' ${db:Status-Status}' "$1" 2>/dev/null) == *" installed"* ]]
 }
 
 # The packages of the groups in tools/packages.txt that this machine lacks, one a line.
@@ -18,7 +18,8 @@ missing_packages() {
     local group package unless
     while read -r group package unless; do
         [[ -n $group && $group != \#* && " $* " == *" $group "* ]] || continue
-        if [[ -n $unless ]] && command -v "$unless" >/dev/null; then continue; fi
+        # shellcheck disable=SC2086  # a list of commands
+        if [[ -n $unless ]] && type $unless &>/dev/null; then continue; fi
         installed "$package" || printf '%s\n' "$package"
     done <tools/packages.txt
 }
@@ -27,7 +28,7 @@ missing_packages() {
 setup() {
     local as_root=() missing log=build/packages.log
     if ! command -v dpkg-query >/dev/null; then
-        step "this is not Debian: its packages are not checked (tools/packages.txt lists them)"
+        step "this is not Debian: its packages are not checked (see docs/building.md)"
         return
     fi
     mapfile -t missing < <(missing_packages "$@")

@@ -12,6 +12,7 @@
 #include "metadata/delegation_token.h"
 #include "security/rights/acl.h"
 #include "spdlog/fmt/fmt.h"
+#include "spdlog/fmt/ranges.h"
 
 namespace broker::audit {
 

@@ -8,6 +8,7 @@
 #include "config/group_options.h"
 #include "config/topic_options.h"
 #include "spdlog/fmt/fmt.h"
+#include "spdlog/fmt/ranges.h"
 
 namespace broker::audit {
 

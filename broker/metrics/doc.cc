@@ -2,6 +2,7 @@
 
 #include "broker/metrics/table.h"
 #include "spdlog/fmt/fmt.h"
+#include "spdlog/fmt/ranges.h"
 
 namespace broker::metrics {
 

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -10,17 +11,13 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 #include <iterator>
 #include <sstream>
 #include <thread>
 
 #include "base/file.h"
 #include "io/descriptor.h"
-
-extern "C" {  // glibc 2.36 leaves it out of this header
-#include <sys/pidfd.h>
-#include <filesystem>
-}
 
 namespace cli::local {
 namespace {
@@ -71,7 +68,8 @@ bool all_threads_stopped(pid_t pid) {
 
 /// A descriptor that stands for the process; not open if it is gone.
 io::Descriptor handle_of(const Process& process) {
-    io::Descriptor handle(pidfd_open(process.pid, 0));
+    // glibc has wrappers for the pidfd calls only since 2.36.
+    io::Descriptor handle(static_cast<int>(::syscall(SYS_pidfd_open, process.pid, 0)));
     if (handle.is_open() && Process::running(process.pid) != process) return io::Descriptor(-1);
     return handle;
 }
@@ -152,7 +150,7 @@ std::optional<Look> look(const Process& process) {
 
 base::Status send_signal(const Process& process, int signal) {
     const io::Descriptor handle = handle_of(process);
-    if (handle.is_open() && pidfd_send_signal(handle.get(), signal, nullptr, 0) == 0)
+    if (handle.is_open() && ::syscall(SYS_pidfd_send_signal, handle.get(), signal, nullptr, 0) == 0)
         return base::ok();
     if (!handle.is_open() || errno == ESRCH)
         return base::not_found("process " + std::to_string(process.pid) + " is gone");

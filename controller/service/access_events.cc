@@ -9,6 +9,7 @@
 #include "metadata/records.h"
 #include "metadata/scram_user.h"
 #include "spdlog/fmt/fmt.h"
+#include "spdlog/fmt/ranges.h"
 
 namespace controller {
 

@@ -5,6 +5,7 @@
 #include "groups/consumer/group.h"
 #include "groups/consumer/pattern_search.h"
 #include "spdlog/fmt/fmt.h"
+#include "spdlog/fmt/ranges.h"
 
 namespace groups::consumer {
 

@@ -1,6 +1,7 @@
 #include "io/transport/handshakes.h"
 
 #include <grpc/support/log.h>
+#include <grpcpp/version_info.h>
 
 #include <map>
 #include <mutex>
@@ -8,6 +9,13 @@
 
 #include "io/shard.h"
 #include "spdlog/spdlog.h"
+
+// Since 1.65, gRPC logs through abseil.
+#if GRPC_CPP_VERSION_MINOR >= 65
+#include "absl/log/globals.h"
+#include "absl/log/initialize.h"
+#include "absl/log/log_sink_registry.h"
+#endif
 
 namespace transport {
 
@@ -61,11 +69,9 @@ bool should_log(const std::string& message) {
     return true;
 }
 
-void log_grpc_error(gpr_log_func_args* line) {
-    if (line->severity < GPR_LOG_SEVERITY_ERROR) return;
-    const std::string_view message = line->message;
-    if (!explanation_of(message).empty()) log_handshake_failure(line->message);
-    else if (should_log(line->message)) spdlog::warn("gRPC: {}", message);
+void log_grpc_error(const std::string& message) {
+    if (!explanation_of(message).empty()) log_handshake_failure(message);
+    else if (should_log(message)) spdlog::warn("gRPC: {}", message);
 }
 
 }  // namespace
@@ -108,6 +114,28 @@ void log_handshake_failure(const std::string& reason) {
         spdlog::warn("TLS handshake with a node or a gRPC client failed: {}", text);
 }
 
-void log_failed_handshakes() { gpr_set_log_function(log_grpc_error); }
+void log_failed_handshakes() {
+#if GRPC_CPP_VERSION_MINOR >= 65
+    struct Sink final : absl::LogSink {
+        void Send(const absl::LogEntry& line) override {
+            const std::string message(line.text_message());
+            // A failed handshake has the severity INFO.
+            if (line.log_severity() >= absl::LogSeverity::kError ||
+                !explanation_of(message).empty())
+                log_grpc_error(message);
+        }
+    };
+    static std::once_flag once;
+    std::call_once(once, [] {
+        absl::InitializeLog();
+        absl::SetStderrThreshold(absl::LogSeverityAtLeast::kFatal);
+        absl::AddLogSink(new Sink);  // gRPC's threads may log until the process ends
+    });
+#else
+    gpr_set_log_function([](gpr_log_func_args* line) {
+        if (line->severity >= GPR_LOG_SEVERITY_ERROR) log_grpc_error(line->message);
+    });
+#endif
+}
 
 }  // namespace transport

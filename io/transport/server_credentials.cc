@@ -3,6 +3,7 @@
 #include <grpc/grpc.h>
 #include <grpc/grpc_security.h>
 #include <grpcpp/security/server_credentials.h>
+#include <grpcpp/version_info.h>
 
 #include <optional>
 #include <string>
@@ -62,18 +63,24 @@ void admit_call(void* state, grpc_auth_context* context, const grpc_metadata* me
 }
 
 /// gRPC's C++ class accepts keys only once, or from files that it does not validate.
+grpc_server_credentials* renewable_credentials(std::shared_ptr<const Security> security) {
+    auto* state = new CallbackState{std::move(security), std::nullopt};
+    auto* credentials = grpc_ssl_server_credentials_create_with_options(
+        grpc_ssl_server_credentials_create_options_using_config_fetcher(
+            GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY, fetch_server_keys, state));
+    grpc_server_credentials_set_auth_metadata_processor(
+        credentials,
+        {admit_call, [](void* last) { delete static_cast<CallbackState*>(last); }, state});
+    return credentials;
+}
+
+/// Owns credentials of gRPC's C API.
 class Credentials final : public grpc::ServerCredentials {
   public:
-    explicit Credentials(std::shared_ptr<const Security> security) {
-        auto* state = new CallbackState{std::move(security), std::nullopt};
-        credentials_ = grpc_ssl_server_credentials_create_with_options(
-            grpc_ssl_server_credentials_create_options_using_config_fetcher(
-                GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY, fetch_server_keys,
-                state));
-        grpc_server_credentials_set_auth_metadata_processor(
-            credentials_,
-            {admit_call, [](void* last) { delete static_cast<CallbackState*>(last); }, state});
-    }
+#if GRPC_CPP_VERSION_MINOR >= 63
+    explicit Credentials(grpc_server_credentials* credentials) : ServerCredentials(credentials) {}
+#else
+    explicit Credentials(grpc_server_credentials* credentials) : credentials_(credentials) {}
     ~Credentials() override { grpc_server_credentials_release(credentials_); }
     void SetAuthMetadataProcessor(const std::shared_ptr<grpc::AuthMetadataProcessor>&) override {}
 
@@ -83,6 +90,7 @@ class Credentials final : public grpc::ServerCredentials {
     }
 
     grpc_server_credentials* credentials_;
+#endif
 };
 
 }  // namespace
@@ -96,7 +104,7 @@ base::Result<std::shared_ptr<grpc::ServerCredentials>> server_credentials(
     if (keys.trusted.empty())
         return base::precondition(
             "nobody is trusted to sign the certificates of nodes: set ssl.truststore.location");
-    return std::make_shared<Credentials>(std::move(security));
+    return std::make_shared<Credentials>(renewable_credentials(std::move(security)));
 }
 
 }  // namespace transport

@@ -1,6 +1,7 @@
 #include "registry/core/registration.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <limits>
 

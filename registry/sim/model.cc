@@ -1,6 +1,7 @@
 #include "registry/sim/model.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <array>
 #include <ranges>

@@ -5,6 +5,7 @@
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/table.h>
+#include <rocksdb/version.h>
 #include <rocksdb/wal_filter.h>
 #include <rocksdb/write_batch.h>
 #include <spdlog/spdlog.h>
@@ -14,6 +15,8 @@
 #include <cstdarg>
 #include <cstdio>
 #include <filesystem>
+#include <type_traits>
+#include <utility>
 
 #include "storage/store/sync_mark.h"
 
@@ -108,15 +111,19 @@ rocksdb::Options options(rocksdb::WalFilter& filter) {
     return options;
 }
 
+/// The output parameter of DB::Open().
+using OpenedDb =
+    std::conditional_t<(ROCKSDB_MAJOR >= 10), std::unique_ptr<rocksdb::DB>, rocksdb::DB*>;
+
 /// Whether a start finds all that was synced, by the number of its last row, and the tables are
 /// whole. Changes nothing: a start to work with would first remove what lies past the damage.
 base::Status verify(const std::string& directory, uint64_t synced) {
     uint64_t found = 0;
     if (std::filesystem::exists(directory + "/CURRENT")) {
         Contiguous contiguous;
-        rocksdb::DB* opened = nullptr;
+        OpenedDb opened = nullptr;
         const auto status = rocksdb::DB::OpenForReadOnly(options(contiguous), directory, &opened);
-        const std::unique_ptr<rocksdb::DB> db(opened);
+        const std::unique_ptr<rocksdb::DB> db(std::exchange(opened, nullptr));
         RETURN_IF_ERROR(status_of(status, directory));
         rocksdb::ReadOptions once;
         once.fill_cache = false;
@@ -144,9 +151,9 @@ class RocksStore : public Store {
     base::Status open() {
         ASSIGN_OR_RETURN(mark_, SyncMark::open(directory_));
         RETURN_IF_ERROR(verify(directory_, mark_->number()));
-        rocksdb::DB* db = nullptr;
+        OpenedDb db = nullptr;
         const auto status = rocksdb::DB::Open(options(contiguous_), directory_, &db);
-        db_.reset(db);
+        db_ = std::unique_ptr<rocksdb::DB>(std::exchange(db, nullptr));
         if (status.ToString().starts_with("IO error: While lock file") ||
             status.ToString().starts_with("IO error: lock "))
             return base::precondition(directory_ + ": in use by another process");

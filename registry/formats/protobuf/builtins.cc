@@ -118,7 +118,7 @@ void add_library_file(pb::DescriptorPool& pool, std::string_view name) {
     CHECK(compiled != nullptr);
     pb::FileDescriptorProto file;
     compiled->CopyTo(&file);
-    if (name == "descriptor") add_later_options(file);
+    if (name == "descriptor" && GOOGLE_PROTOBUF_VERSION < 4022000) add_later_options(file);
     CHECK(pool.BuildFile(file) != nullptr);
 }
 

@@ -37,8 +37,8 @@ Field::Type encoding_of(const Field& field) {
 
 /// The full name without the package.
 std::string local_name(const pb::Descriptor& type) {
-    const std::string& package = type.file()->package();
-    return type.full_name().substr(package.empty() ? 0 : package.size() + 1);
+    const std::string_view package = type.file()->package();
+    return std::string(type.full_name()).substr(package.empty() ? 0 : package.size() + 1);
 }
 
 /// Whether a map or group field declares this nested type. It is then compared with that field.
@@ -49,22 +49,27 @@ bool is_implied(const pb::Descriptor& type) {
 }
 
 std::string field_path(const Field& field) {
-    return local_name(*field.containing_type()) + "." + field.name();
+    return local_name(*field.containing_type()) + "." + std::string(field.name());
 }
 
 std::string type_in_words(const Field& field) {
     if (field.is_map())
         return fmt::format("map<{}, {}>", type_in_words(*field.message_type()->map_key()),
                            type_in_words(*field.message_type()->map_value()));
-    if (field.type() == Field::TYPE_GROUP) return "group " + field.message_type()->name();
-    if (field.message_type() != nullptr) return field.message_type()->full_name();
-    return field.enum_type() != nullptr ? field.enum_type()->full_name() : field.type_name();
+    if (field.type() == Field::TYPE_GROUP)
+        return "group " + std::string(field.message_type()->name());
+    if (field.message_type() != nullptr) return std::string(field.message_type()->full_name());
+    return field.enum_type() != nullptr ? std::string(field.enum_type()->full_name())
+                                        : std::string(field.type_name());
 }
 
 std::string_view label_in_words(const Field& field) {
     if (field.is_repeated()) return "repeated";
     if (field.is_required()) return "required";
-    return field.has_optional_keyword() ? "optional" : "singular";
+    // In proto3, the keyword puts the field into a synthetic oneof.
+    const bool has_keyword = field.real_containing_oneof() == nullptr &&
+                             (field.containing_oneof() != nullptr || !is_proto3(*field.file()));
+    return has_keyword ? "optional" : "singular";
 }
 
 class FileComparison {
@@ -161,7 +166,9 @@ class FileComparison {
     }
 
     static std::string_view compare_labels(const Field& reader, const Field& writer) {
-        if (reader.label() == writer.label()) return "";
+        if (reader.is_repeated() == writer.is_repeated() &&
+            reader.is_required() == writer.is_required())
+            return "";
         if (reader.is_required()) return "REQUIRED_FIELD_ADDED";
         return Field::IsTypePackable(reader.type()) ? "FIELD_NUMERIC_LABEL_CHANGED" : "";
     }

@@ -21,6 +21,29 @@ namespace {
 
 constexpr std::string_view kTypeUrlPrefix = "type.googleapis.com";
 
+// libprotobuf's JSON parser limits the nesting to 100 levels.
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+using LibraryStatus = absl::Status;
+
+LibraryStatus json_to_binary(pb::util::TypeResolver& types, const std::string& url,
+                             std::string_view json, std::string& message) {
+    return pb::util::JsonToBinaryString(&types, url, json, &message);
+}
+#else
+using LibraryStatus = pb::util::Status;
+
+LibraryStatus json_to_binary(pb::util::TypeResolver& types, const std::string& url,
+                             std::string_view json, std::string& message) {
+    try {
+        return pb::util::JsonToBinaryString(&types, url, {json.data(), json.size()}, &message);
+    } catch (const pb::FatalException&) {
+        // After reporting this error, it goes on and fails one of its own checks.
+        return pb::util::InvalidArgumentError(
+            R"(an Any of a well-known type can have only "@type" and one "value")");
+    }
+}
+#endif
+
 /// libprotobuf recognizes the well-known types by name, and relies on their fields.
 base::Status check_well_known_types(const pb::DescriptorPool& pool) {
     for (const char* name : {"any", "duration", "field_mask", "struct", "timestamp", "wrappers"}) {
@@ -37,7 +60,7 @@ base::Status check_well_known_types(const pb::DescriptorPool& pool) {
     return base::ok();
 }
 
-std::string type_url(const std::string& full_name) {
+std::string type_url(std::string_view full_name) {
     return fmt::format("{}/{}", kTypeUrlPrefix, full_name);
 }
 
@@ -51,14 +74,14 @@ class ConvertibleTypes : public pb::util::TypeResolver {
           declared_(
               pb::util::NewTypeResolverForDescriptorPool(std::string(kTypeUrlPrefix), &pool)) {}
 
-    pb::util::Status ResolveMessageType(const std::string& url, pb::Type* type) override {
+    LibraryStatus ResolveMessageType(const std::string& url, pb::Type* type) override {
         const pb::Descriptor* known = find_type_by_url(pool_, url);
         if (known == nullptr) {
             unknown_url_ = url;
             add_field(*type, "value", 1, pb::Field::TYPE_BYTES);
-            return pb::util::OkStatus();
+            return {};
         }
-        pb::util::Status status = declared_->ResolveMessageType(type_url(known->full_name()), type);
+        LibraryStatus status = declared_->ResolveMessageType(type_url(known->full_name()), type);
         std::vector<const pb::FieldDescriptor*> extensions;
         known->file()->pool()->FindAllExtensions(known, &extensions);
         for (const pb::FieldDescriptor* extension : extensions) add_extension(*type, *extension);
@@ -67,7 +90,7 @@ class ConvertibleTypes : public pb::util::TypeResolver {
         return status;
     }
 
-    pb::util::Status ResolveEnumType(const std::string& url, pb::Enum* type) override {
+    LibraryStatus ResolveEnumType(const std::string& url, pb::Enum* type) override {
         return declared_->ResolveEnumType(url, type);
     }
 
@@ -87,8 +110,9 @@ class ConvertibleTypes : public pb::util::TypeResolver {
     }
 
     static void add_extension(pb::Type& type, const pb::FieldDescriptor& extension) {
-        pb::Field& field = add_field(type, "[" + extension.full_name() + "]", extension.number(),
-                                     static_cast<pb::Field::Kind>(extension.type()));
+        pb::Field& field =
+            add_field(type, "[" + std::string(extension.full_name()) + "]", extension.number(),
+                      static_cast<pb::Field::Kind>(extension.type()));
         if (extension.is_repeated()) field.set_cardinality(pb::Field::CARDINALITY_REPEATED);
         if (extension.message_type() != nullptr)
             field.set_type_url(type_url(extension.message_type()->full_name()));
@@ -134,19 +158,10 @@ base::Result<base::Bytes> convert_json(const pb::Descriptor& type, std::string_v
     const pb::DescriptorPool& pool = *type.file()->pool();
     ConvertibleTypes types(pool);
     std::string message;
-    pb::util::Status status;
-    try {
-        // Its parser limits the nesting to 100 levels.
-        status = pb::util::JsonToBinaryString(&types, type_url(type.full_name()),
-                                              {json.data(), json.size()}, &message);
-    } catch (const pb::FatalException&) {
-        // After reporting this error, it goes on and fails one of its own checks.
-        status = pb::util::InvalidArgumentError(
-            R"(an Any of a well-known type can have only "@type" and one "value")");
-    }
+    const LibraryStatus status = json_to_binary(types, type_url(type.full_name()), json, message);
     if (status.ok()) return restore_encoding(&type, base::as_bytes(message), pool);
     // The error starts with a path that may be empty, and may go on with lines of the input.
-    const std::string error = status.message().ToString();
+    const std::string error(status.message());
     std::string cause =
         excerpt(std::string(absl::StripPrefix(error.substr(0, error.find('\n')), ": ")));
     if (!types.unknown_url().empty())

@@ -14,6 +14,16 @@ namespace pb = google::protobuf;
 template <class T>
 using Repeated = pb::RepeatedPtrField<T>;
 
+inline bool is_proto3(const pb::FileDescriptor& file) {
+#if GOOGLE_PROTOBUF_VERSION >= 4023000
+    pb::FileDescriptorProto heading;
+    file.CopyHeadingTo(&heading);
+    return heading.syntax() == "proto3";
+#else
+    return file.syntax() == pb::FileDescriptor::SYNTAX_PROTO3;
+#endif
+}
+
 /// The start of a text from the user or from libprotobuf, for an error message.
 inline std::string excerpt(std::string_view text) {
     constexpr size_t kMaxBytes = 300;

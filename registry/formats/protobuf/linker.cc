@@ -8,6 +8,7 @@
 
 #include "absl/strings/ascii.h"
 #include "registry/formats/protobuf/builtins.h"
+#include "registry/formats/protobuf/error_collectors.h"
 #include "registry/formats/protobuf/options.h"
 #include "registry/formats/protobuf/parser.h"
 #include "registry/formats/protobuf/printer.h"
@@ -18,10 +19,10 @@ namespace {
 /// For check_declarations(), for each node that Limits allows.
 constexpr uint64_t kLinkStepsPerNode = 5;
 
-class FirstLinkError : public pb::DescriptorPool::ErrorCollector {
+class FirstLinkError : public LinkErrorCollector {
   public:
-    void AddError(const std::string& file, const std::string& element, const pb::Message*,
-                  ErrorLocation, const std::string& message) override {
+    void on_error(std::string_view file, std::string_view element,
+                  std::string_view message) override {
         if (!text.empty()) return;
         text = element == file ? excerpt(message) : excerpt(element) + ": " + excerpt(message);
     }
@@ -144,8 +145,10 @@ void resolve_file(pb::FileDescriptorProto& proto, const pb::FileDescriptor& file
     for (int i = 0; i < file.service_count(); ++i) {
         for (int j = 0; j < file.service(i)->method_count(); ++j) {
             pb::MethodDescriptorProto& method = *proto.mutable_service(i)->mutable_method(j);
-            method.set_input_type("." + file.service(i)->method(j)->input_type()->full_name());
-            method.set_output_type("." + file.service(i)->method(j)->output_type()->full_name());
+            method.set_input_type(
+                "." + std::string(file.service(i)->method(j)->input_type()->full_name()));
+            method.set_output_type(
+                "." + std::string(file.service(i)->method(j)->output_type()->full_name()));
         }
     }
 }

@@ -213,7 +213,7 @@ std::string scalar_literal(const Field& field, const WireValue& value) {
         case Field::CPPTYPE_ENUM:
             if (const auto* constant =
                     field.enum_type()->FindValueByNumber(static_cast<int32_t>(low)))
-                return constant->name();
+                return std::string(constant->name());
             [[fallthrough]];
         default:
             return integer_text(field, value.number);
@@ -259,9 +259,9 @@ class OptionDecoder {
 
     /// With a leading dot only if the full name means another extension there.
     std::string name_in(const std::string& scope, const Field& field) {
-        if (!field.is_extension()) return field.name();
+        if (!field.is_extension()) return std::string(field.name());
         const Field* found = extensions_.find(*field.containing_type(), field.full_name(), scope);
-        return (found == &field ? "" : ".") + field.full_name();
+        return (found == &field ? "" : ".") + std::string(field.full_name());
     }
 
     /// Those of messages have no braces.
@@ -309,9 +309,10 @@ class OptionDecoder {
             return base::ok();
         ASSIGN_OR_RETURN(const Literals items, literals(field, member.values, depth));
         if (items.empty()) return base::ok();
-        const std::string key = field.is_extension()                ? "[" + field.full_name() + "]"
-                                : field.type() == Field::TYPE_GROUP ? field.message_type()->name()
-                                                                    : field.name();
+        const std::string key = field.is_extension() ? "[" + std::string(field.full_name()) + "]"
+                                : field.type() == Field::TYPE_GROUP
+                                    ? std::string(field.message_type()->name())
+                                    : std::string(field.name());
         text += key + (field.is_repeated() ? ": [" : ": ");
         for (const std::string& item : items) {
             if (&item != &items.front()) text += ", ";

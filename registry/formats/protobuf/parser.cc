@@ -7,6 +7,7 @@
 #include "absl/strings/escaping.h"
 #include "registry/formats/protobuf/bounds.h"
 #include "registry/formats/protobuf/builtins.h"
+#include "registry/formats/protobuf/error_collectors.h"
 #include "registry/formats/protobuf/option_fields.h"
 #include "registry/formats/protobuf/options.h"
 #include "registry/formats/protobuf/printer.h"
@@ -16,7 +17,7 @@ namespace {
 
 /// Ends the input at the first error, because the parser's recovery from errors can recurse deeper
 /// than the text nests.
-class TextUntilError : public pb::io::CopyingInputStream, public pb::io::ErrorCollector {
+class TextUntilError : public pb::io::CopyingInputStream, public SyntaxErrorCollector {
   public:
     static constexpr int kBlockBytes = 256;
 
@@ -28,7 +29,7 @@ class TextUntilError : public pb::io::CopyingInputStream, public pb::io::ErrorCo
         return static_cast<int>(copied);
     }
 
-    void AddError(int line, pb::io::ColumnNumber column, const std::string& message) override {
+    void on_error(int line, int column, std::string_view message) override {
         remaining_ = "";
         status_.Update(base::invalid(
             fmt::format("line {}, column {}: {}", line + 1, column + 1, excerpt(message))));

@@ -95,7 +95,7 @@ class ProtobufSchema final : public Schema {
 
     base::Result<std::string> record_name(base::View payload) const override {
         ASSIGN_OR_RETURN(const pb::Descriptor* message, take_message_indexes(file(), payload));
-        return message->full_name();
+        return std::string(message->full_name());
     }
 
     base::Result<std::string> to_json(base::View payload) const override {
@@ -134,9 +134,9 @@ class ProtobufSchema final : public Schema {
             if (message != nullptr && message->file() == &file() && !message->options().map_entry())
                 return message;
         }
-        std::string names = file().message_type(0)->full_name();
+        std::string names(file().message_type(0)->full_name());
         for (int i = 1; i < file().message_type_count(); ++i)
-            names += ", " + file().message_type(i)->full_name();
+            names += ", " + std::string(file().message_type(i)->full_name());
         return base::invalid(
             fmt::format("the schema has no message {}; it has {}", excerpt(name), excerpt(names)));
     }

@@ -121,7 +121,8 @@ bool KnownFields::next() {
             return read_value(message_.last(left).first(left - reader_.remaining()));
     }
     if (!reader_.ok())
-        status_ = base::invalid(type_.full_name() + ": the message is malformed or cut short");
+        status_ = base::invalid(std::string(type_.full_name()) +
+                                ": the message is malformed or cut short");
     return false;
 }
 
@@ -229,8 +230,7 @@ base::Status RecordValidator::validate_value(const pb::FieldDescriptor& field,
                 return field_error(field, "the packed numbers are malformed or cut short");
     }
     if (field.type() == pb::FieldDescriptor::TYPE_STRING &&
-        field.file()->syntax() == pb::FileDescriptor::SYNTAX_PROTO3 &&
-        !base::valid_utf8(base::as_text(value.bytes)))
+        !base::valid_utf8(base::as_text(value.bytes)) && is_proto3(*field.file()))
         return field_error(field, "the string is not valid UTF-8");
     return base::ok();
 }

@@ -128,7 +128,7 @@ class RecordPrinter {
         for (const auto& present : values.by_number()) {
             const pb::FieldDescriptor& field = *present.second.field;
             if (!field.is_extension()) continue;
-            print_key("[" + field.full_name() + "]");
+            print_key("[" + std::string(field.full_name()) + "]");
             RETURN_IF_ERROR(print_field(field, values, depth));
         }
         out_ += '}';

@@ -5,12 +5,12 @@
 #include <string>
 #include <string_view>
 
-#include "registry/formats/protobuf/library.h"
+#include "registry/formats/protobuf/error_collectors.h"
 
 namespace registry::protobuf {
 
 /// The tokens of a text, starting at the first. Lexical errors are left to libprotobuf's parser.
-class Tokens : private pb::io::ErrorCollector {
+class Tokens : private SyntaxErrorCollector {
   public:
     using Type = pb::io::Tokenizer;
 
@@ -32,7 +32,7 @@ class Tokens : private pb::io::ErrorCollector {
     }
 
   private:
-    void AddError(int, pb::io::ColumnNumber, const std::string&) override {}
+    void on_error(int, int, std::string_view) override {}
 
     pb::io::ArrayInputStream input_;
     mutable pb::io::Tokenizer tokenizer_;  // its accessors are not const

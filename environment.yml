@@ -1,0 +1,32 @@
+# The compiler and libraries for a build on any Linux (docs/building.md). `./dev fresh conda` tests this file.
+name: moldau
+channels:
+  - conda-forge
+  - nodefaults
+dependencies:
+  - gxx
+  - sysroot_linux-64 >=2.34
+  - cmake
+  - make
+  - pkg-config
+  - cli11
+  - fmt
+  - isa-l
+  - libabseil
+  - libboost-devel
+  - libcurl
+  - libgrpc
+  - libnghttp2
+  - libprotobuf
+  - librdkafka
+  - liburing
+  - lz4-c
+  - nlohmann_json
+  - openssl
+  - prometheus-cpp
+  - re2
+  - rocksdb
+  - snappy
+  - spdlog
+  - zlib
+  - zstd
