@@ -12,7 +12,7 @@ from tests.support import python_client, registries
 from tests.twin.libraries import LIBRARIES
 
 INSTALLERS: dict[str, dict[str, Callable[[], object]]] = {
-    "clients": {name: client.install for name, client in CLIENTS.items()},
+    "clients": {name: client.install for name, client in CLIENTS.items()},  # type: ignore[attr-defined]
     "cli": {"Apache Kafka": install_kafka, "confluent-kafka": LIBRARIES["librdkafka"].install,
             "the Python client's dependencies": python_client.install_dependencies},
     "programs": {"Streams and Connect": supervisor.install, "Flink": flink.install, "Avro": avro_library.install},
