@@ -18,7 +18,8 @@ def start_journals(cluster: Cluster) -> None:
 
     def started() -> bool:
         cluster.produce(BUSY_TOPIC, [f"{n}:" for n in itertools.islice(numbers, 500)], "--batch", 1, "-K", ":")
-        return len(list(cluster.folder.glob("broker-*/data/journal"))) == cluster.brokers
+        # The file exists before the journal is in use.
+        return all("partitions share a journal now" in cluster.log(broker) for broker in range(cluster.brokers))
     wait_until(started, "each broker has a journal")
     cluster("topic", "delete", BUSY_TOPIC)
 
@@ -40,6 +41,8 @@ def lose_page_cache(sizes: dict[pathlib.Path, int]) -> None:
     """Discards the unsynced data, which the kernel still holds after kill -9."""
     for path, size in sizes.items():
         assert path.stat().st_size > size
+        journal = (path.parents[1] / "journal").read_bytes()
+        assert all(value.encode() in journal for value in VALUES[SYNCED:]), "they were synced in the segment"
         with path.open("r+b") as segment:
             segment.truncate(size)
 
