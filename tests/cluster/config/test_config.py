@@ -201,7 +201,9 @@ def test_an_installation_has_a_service_that_systemd_takes(tmp_path):
     installed = {str(path.relative_to(tmp_path)) for path in tmp_path.rglob("*") if path.is_file()}
     client = {path for path in installed if path.startswith(("include/moldau/", "lib/cmake/", "lib/libmoldau.so"))}
     assert "include/moldau/client.h" in client, "test_client.py builds a program with these"
-    assert installed - client == {
+    licenses = {path for path in installed if path.startswith("share/doc/moldau/copyright")}
+    assert "share/doc/moldau/copyright" in licenses
+    assert installed - client - licenses == {
         "bin/moldau", "lib/moldau/libmoldau_clock_shim.so", "lib/moldau/libmoldau_disk_shim.so",
         "lib/systemd/system/moldau@.service", "lib/sysusers.d/moldau.conf", "lib/pkgconfig/moldau.pc",
         "share/doc/moldau/examples/node.properties", "share/bash-completion/completions/moldau",
