@@ -11,6 +11,9 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 
 option(MOLDAU_DEVELOPMENT "Build tests and benchmarks too, treat warnings as errors, and link with mold" OFF)
+include(CMakeDependentOption)
+cmake_dependent_option(MOLDAU_STATIC_LIBRARIES "Link gRPC, protobuf, abseil, RE2 and RocksDB into moldau" ON
+                       "MOLDAU_DEVELOPMENT;EXISTS /usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/libgrpc.a" OFF)
 
 include(Packages)
 include(Moldau)

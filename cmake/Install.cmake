@@ -16,8 +16,9 @@ install(FILES deploy/systemd/moldau@.service DESTINATION lib/systemd/system)
 install(FILES deploy/systemd/moldau.conf DESTINATION lib/sysusers.d)
 install(FILES deploy/systemd/node.properties DESTINATION share/doc/moldau/examples)
 install(FILES LICENSE DESTINATION share/doc/moldau RENAME copyright)
-# These header-only libraries are compiled into the program.
-foreach(package libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev libcli11-dev nlohmann-json3-dev)
+# These libraries are compiled into the program.
+foreach(package libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev libcli11-dev nlohmann-json3-dev
+        libabsl-dev libgrpc-dev libprotobuf-dev libre2-dev librocksdb-dev)
     install(FILES /usr/share/doc/${package}/copyright DESTINATION share/doc/moldau RENAME copyright.${package} OPTIONAL)
 endforeach()
 # Where Debian's shells look for completions.

@@ -28,13 +28,15 @@ packages_of() {
     sed -nE 's/^([^ :]+):.*/\1/p' <<<"$owners" | sort -u
 }
 
+# compiled_in_packages SYSROOT: the header-only and static libraries of the program.
+compiled_in_packages() {
+    packages_of "$1" /usr/include/{boost/version.hpp,CLI/CLI.hpp,nlohmann/json.hpp,absl/base/config.h,grpc/grpc.h} \
+        /usr/include/{google/protobuf/message.h,re2/re2.h,rocksdb/db.h}
+}
+
 # copy_licences SYSROOT PREFIX PACKAGE...: Moldau's licence and those of the packages, with a list of their sources.
 copy_licences() {
-    local sysroot=$1 share=$2/share package packages
-    shift 2
-    # These header-only libraries are compiled into the program.
-    packages=$(packages_of "$sysroot" /usr/include/{boost/version.hpp,CLI/CLI.hpp,nlohmann/json.hpp})
-    mapfile -t packages < <(printf '%s\n' "$packages" "$@")
+    local sysroot=$1 share=$2/share package packages=("${@:3}")
     install -D -m 644 "$(dirname "${BASH_SOURCE[0]}")/../LICENSE" "$share/doc/moldau/copyright"
     for package in "${packages[@]}"; do
         install -D -m 644 "$sysroot/usr/share/doc/$package/copyright" "$share/doc/$package/copyright"

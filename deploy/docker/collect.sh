@@ -35,7 +35,7 @@ mkdir -p "$root/etc/ssl/certs" "$root/usr/lib/ssl"
 awk 1 /usr/share/ca-certificates/mozilla/*.crt >"$root/etc/ssl/certs/ca-certificates.crt"
 ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
 
-owners=$(packages_of "" "${tools[@]}" "${libraries[@]}" /usr/share/ca-certificates/mozilla)
+owners=$(packages_of "" "${tools[@]}" "${libraries[@]}" /usr/share/ca-certificates/mozilla && compiled_in_packages "")
 mapfile -t packages <<<"$owners"
 copy_licences "" "$root/usr" "${packages[@]}"
 mkdir -p "$root/var/lib/dpkg/status.d"

@@ -25,6 +25,6 @@ legacy_provider=/usr/lib/$triplet/ossl-modules/legacy.so
 install -m 644 -t "$dir/lib/moldau" "${libraries[@]/#/$sysroot}"
 install -D -m 644 -t "$dir/lib/moldau/ossl-modules" "$sysroot$legacy_provider"
 
-owners=$(packages_of "$sysroot" "${libraries[@]}" "$legacy_provider")
+owners=$(packages_of "$sysroot" "${libraries[@]}" "$legacy_provider" && compiled_in_packages "$sysroot")
 mapfile -t packages <<<"$owners"
 copy_licences "$sysroot" "$dir" "${packages[@]}"
