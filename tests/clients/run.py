@@ -173,7 +173,7 @@ def run_suite(count, client, kind, bootstrap, cases, log):
     started = time.monotonic()
     before = count.passed + len(count.failed)
     environment = {**os.environ, **kind.environment, "PYTHONUNBUFFERED": "1",
-                   "PYTHONDONTWRITEBYTECODE": "1", "MOLDAU_TEST_RUN": f"{int(time.time()):x}"}
+                   "MOLDAU_TEST_RUN": f"{int(time.time()):x}"}
     with subprocess.Popen([*kind.command(), bootstrap, *cases], cwd=ROOT, stdout=subprocess.PIPE,
                           stderr=log, text=True, env=environment) as suite:
         with kill_after(suite, SUITE_SECONDS):

@@ -75,9 +75,13 @@ def helm(*values, release="moldau", file=None):
                   *(f"--set={one}" for one in values), *(["--values", file] if file else []))
 
 
+def documents(text):
+    return [one for one in yaml.load_all(text, yaml.CSafeLoader) if one]
+
+
 def objects(text):
     """By kind and name, without the hash that kustomize gives to the names of ConfigMaps."""
-    found = [one for one in yaml.safe_load_all(text) if one]
+    found = documents(text)
     by_name = {(one["kind"], one["metadata"]["name"]): one for one in found}
     assert len(by_name) == len(found), "two objects have one name"
     return by_name

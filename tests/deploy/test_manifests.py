@@ -7,7 +7,7 @@ import re
 import pytest
 import yaml
 
-from tests.deploy.manifests import DEPLOY, helm, kustomize, objects, output, python_program, tool
+from tests.deploy.manifests import DEPLOY, documents, helm, kustomize, objects, output, python_program, tool
 from tests.harness.command import moldau
 from tests.harness.paths import ROOT
 
@@ -53,8 +53,8 @@ def validate(folder, texts):
     paths = []
     for name, text in texts.items():
         paths.append(folder / f"{name}.yaml")
-        paths[-1].write_text(yaml.safe_dump_all(
-            [one for one in yaml.safe_load_all(text) if one and one["kind"] not in FOREIGN]))
+        paths[-1].write_text(yaml.dump_all(
+            [one for one in documents(text) if one["kind"] not in FOREIGN], Dumper=yaml.CSafeDumper))
     output(python_program("kubernetes-validate"), "--strict", "-k", KUBERNETES, *paths)
 
 

@@ -16,7 +16,7 @@ PROGRESS_SECONDS = 15
 
 def worker_count() -> int:
     """Most tests mostly wait. In a shared network each worker needs a range of ports."""
-    return min(2 * CPUS, ports.RANGES if namespaces.why_unavailable() else 16)
+    return min(3 * CPUS, ports.RANGES if namespaces.why_unavailable() else 16)
 
 
 def next_job(pending: Sequence[Job], running: Sequence[Job], cpus: int = CPUS) -> Job | None:

@@ -12,8 +12,8 @@ from selenium.webdriver.chrome.service import Service
 
 from tests.harness.waiting import TIMEOUT_SECONDS
 
-# Headless, and without background connections to other hosts.
-CHROMIUM_FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run",
+# Without background connections to other hosts.
+CHROMIUM_FLAGS = ("--disable-gpu", "--disable-quic", "--no-first-run",
                   "--disable-background-networking", "--disable-component-update", "--disable-sync",
                   "--disable-dev-shm-usage", "--hide-scrollbars")
 # The color scheme and window size of each theme.
@@ -24,9 +24,9 @@ class Browser:
     """A context manager that quits the browser on exit."""
 
     def __init__(self, theme="light"):
-        program, driver = shutil.which("chromium"), shutil.which("chromedriver")
+        program, driver = shutil.which("chromium-headless-shell"), shutil.which("chromedriver")
         if not program or not driver:
-            pytest.skip("Debian's packages chromium and chromium-driver are missing")
+            pytest.skip("Debian's packages chromium-headless-shell and chromium-driver are missing")
         scheme, self.width, self.height = THEMES[theme]
         options = webdriver.ChromeOptions()
         options.binary_location = program

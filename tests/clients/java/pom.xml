@@ -30,6 +30,12 @@
       <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>
     </dependency>
+    <!-- For ToolRunner: the version that Kafka's tools bring. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>2.21.2</version>
+    </dependency>
     <!-- For SchemaCases. They go to a folder of their own, because the first has copies of libraries
          that must not replace Kafka's. -->
     <dependency>

@@ -1,5 +1,6 @@
 """Kafka's own command-line tools, run by their main classes from the jars of java/pom.xml."""
 
+import json
 import os
 import re
 import subprocess
@@ -11,6 +12,7 @@ import confluent_kafka
 from tests.clients import scenarios, security
 from tests.clients.brokers import JAVA_LIB
 from tests.clients.scenarios import expect, until
+from tests.harness.children import spawn
 
 TOOLS = {
     "topics": "org.apache.kafka.tools.TopicCommand",
@@ -29,14 +31,11 @@ TOOLS = {
     "transactions": "org.apache.kafka.tools.TransactionsCommand",
 }
 JVM = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-Xmx256m",
-       "-Xlog:disable", "-cp", f"{JAVA_LIB}/*"]
-# The classes that the first tool loaded, ready for use: later ones start in half the time.
-CLASSES = JAVA_LIB.parent / "tools.jsa"
+       "-Xlog:disable", "-cp", f"{JAVA_LIB.parent}/classes:{JAVA_LIB}/*"]
 
 
 def java(tool, *arguments):
-    classes = "SharedArchiveFile" if CLASSES.exists() else "ArchiveClassesAtExit"
-    return [*JVM, f"-XX:{classes}={CLASSES}", TOOLS[tool], *arguments]
+    return [*JVM, TOOLS[tool], *arguments]
 
 
 class Tools:
@@ -45,16 +44,28 @@ class Tools:
 
     def __init__(self, bootstrap):
         self.bootstrap = bootstrap
+        self.options = ["--bootstrap-server", bootstrap, *security.kafka_tools_options()]
+        self.runner = None
 
     def command(self, tool, *arguments):
-        return java(tool, "--bootstrap-server", self.bootstrap, *security.kafka_tools_options(), *arguments)
+        return java(tool, *self.options, *arguments)
 
     def run(self, tool, *arguments, stdin=""):
-        done = subprocess.run(self.command(tool, *arguments), input=stdin, capture_output=True,
-                              text=True, timeout=60)
-        assert done.returncode == 0, \
-            f"{tool} {' '.join(arguments)}: exit {done.returncode}: {done.stdout} {done.stderr}"
-        return done.stdout
+        done = self.request({"main": TOOLS[tool], "arguments": [*self.options, *arguments], "stdin": stdin})
+        assert done["code"] == 0, f"{tool} {' '.join(arguments)}: {done}"
+        return done["stdout"]
+
+    def request(self, request):
+        """One JVM runs all tools, since starting it costs far more than a tool. It is replaced after a timeout."""
+        self.runner = self.runner or spawn([*JVM, "moldau.ToolRunner"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                           encoding="utf-8")
+        try:
+            print(json.dumps(request), file=self.runner.stdin, flush=True)
+            return json.loads(self.runner.stdout.readline())
+        except (OSError, ValueError):
+            self.runner.kill()
+            self.runner = None
+            raise
 
 
 def topics(tools, run):
