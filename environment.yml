@@ -5,6 +5,7 @@ channels:
   - nodefaults
 dependencies:
   - gxx
+  - binutils
   - sysroot_linux-64 >=2.34
   - cmake
   - make

@@ -85,7 +85,7 @@ moldau_library(broker
         share_leader registry_api registry_core
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map
         absl::flat_hash_set absl::random_random absl::synchronization absl::time nlohmann_json::nlohmann_json
-        CURL::libcurl PkgConfig::prometheus PkgConfig::pc_re2 spdlog::spdlog share_coordinator)
+        CURL::libcurl PkgConfig::prometheus re2::re2 spdlog::spdlog share_coordinator)
 target_compile_definitions(moldau_broker PUBLIC MOLDAU_VERSION="${PROJECT_VERSION}")
 
 moldau_test(broker_test

@@ -47,9 +47,16 @@ moldau_find_module(prometheus-cpp-dev prometheus prometheus-cpp-core)
 # The pc_ prefix keeps out of the way of variables that find_package of RocksDB uses (lz4_…, zstd_…).
 moldau_find_module(libzstd-dev pc_zstd libzstd)
 moldau_find_module(liblz4-dev pc_lz4 liblz4)
-moldau_find_module(libre2-dev pc_re2 re2)
 moldau_find(libisal-dev library ISAL_LIBRARY isal)
 moldau_find(libsnappy-dev library SNAPPY_LIBRARY snappy)
+
+# Not by pkg-config, which on Debian 13 takes minutes to follow RE2's dependencies on abseil. gRPC uses this target too.
+find_package(re2 CONFIG QUIET)
+if(NOT re2_FOUND)
+    moldau_find(libre2-dev library RE2_LIBRARY re2)
+    add_library(re2::re2 INTERFACE IMPORTED)
+    target_link_libraries(re2::re2 INTERFACE ${RE2_LIBRARY} absl::base Threads::Threads)
+endif()
 
 # Since version 22, only protobuf's own configuration knows its dependencies. Debian's 3.21 has none.
 find_package(Protobuf CONFIG QUIET)

@@ -3,6 +3,6 @@
 moldau_library(schema_json
     COLD compare_combined.cc compare_containers.cc compare_scalars.cc comparison.cc compile.cc documents.cc
          json_schema.cc matching.cc pattern.cc shape.cc validate.cc values.cc
-    DEPS schema http_routes absl::strings PkgConfig::pc_re2)
+    DEPS schema http_routes absl::strings re2::re2)
 
 moldau_test(schema_json_test SOURCES comparison_test.cc compile_test.cc validate_test.cc DEPS schema_json)
