@@ -191,7 +191,7 @@ class FileComparison {
 
     void check_removed_fields(const pb::OneofDescriptor& oneof, const pb::Descriptor& writer) {
         const pb::OneofDescriptor* written = writer.FindOneofByName(oneof.name());
-        if (written == nullptr || written->is_synthetic()) return;
+        if (written == nullptr || written->field(0)->real_containing_oneof() == nullptr) return;
         for (int i = 0; i < written->field_count() && proceed(); ++i) {
             const Field& field = *written->field(i);
             const Field* read = oneof.containing_type()->FindFieldByNumber(field.number());

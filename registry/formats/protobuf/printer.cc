@@ -193,7 +193,8 @@ class FilePrinter {
         if (!field.has_type() || field.type() == FieldProto::TYPE_MESSAGE ||
             field.type() == FieldProto::TYPE_ENUM)
             fail(field.name(), "the field has no type");
-        return pb::FieldDescriptor::TypeName(static_cast<pb::FieldDescriptor::Type>(field.type()));
+        return std::string(
+            pb::FieldDescriptor::TypeName(static_cast<pb::FieldDescriptor::Type>(field.type())));
     }
 
     std::string field_options(const FieldProto& field) {

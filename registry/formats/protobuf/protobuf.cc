@@ -18,6 +18,13 @@ namespace registry {
 namespace protobuf {
 namespace {
 
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+/// These versions log through abseil, which can only be silenced for gRPC and all threads at once.
+struct [[maybe_unused]] LogSilencer {};
+#else
+using pb::LogSilencer;
+#endif
+
 /// Of the messages within `written`, whose indexes are resolved in `read` of LinkedFile::proto.
 IndexMatch match_nested_indexes(const pb::Descriptor& written, const pb::DescriptorProto& read) {
     IndexMatch worst = IndexMatch::Same;
@@ -53,14 +60,14 @@ class ProtobufSchema final : public Schema {
     std::string canonical_text() const override { return linked_.canonical_text; }
 
     std::string normalized_text() const override {
-        const pb::LogSilencer silencer;
+        const LogSilencer silencer;
         const auto normalized = normalize(linked_);
         if (!normalized.ok()) return linked_.canonical_text;
         return print_file(*normalized, KeyOrder::Sorted).value_or(linked_.canonical_text);
     }
 
     std::string serialized_text() const override {
-        const pb::LogSilencer silencer;
+        const LogSilencer silencer;
         pb::FileDescriptorProto file = linked_.proto;
         interpret_options(file, *linked_.pool);
         // A client would fail on those that it can't resolve.
@@ -106,7 +113,7 @@ class ProtobufSchema final : public Schema {
 
     base::Result<base::Bytes> from_json(std::string_view json,
                                         std::string_view name) const override {
-        const pb::LogSilencer silencer;
+        const LogSilencer silencer;
         ASSIGN_OR_RETURN(const pb::Descriptor* message, find_message(name));
         ASSIGN_OR_RETURN(const std::string encoded, message_from_json(*message, json));
         const base::View bytes = base::as_bytes(encoded);
@@ -129,7 +136,7 @@ class ProtobufSchema final : public Schema {
         if (file().message_type_count() == 0) return base::invalid("the schema has no message");
         if (name.empty()) return file().message_type(0);
         if (name.starts_with('.')) name.remove_prefix(1);
-        for (const std::string& prefix : {std::string(), file().package() + "."}) {
+        for (const std::string& prefix : {std::string(), std::string(file().package()) + "."}) {
             const auto* message = linked_.pool->FindMessageTypeByName(prefix + std::string(name));
             if (message != nullptr && message->file() == &file() && !message->options().map_entry())
                 return message;
@@ -151,7 +158,7 @@ class ProtobufSchema final : public Schema {
 }  // namespace protobuf
 
 base::Result<SchemaPtr> parse_protobuf(const SchemaSource& source, const Limits& limits) {
-    const google::protobuf::LogSilencer silencer;
+    const protobuf::LogSilencer silencer;
     ASSIGN_OR_RETURN(protobuf::LinkedFile linked, protobuf::link_schema(source, limits));
     return std::make_shared<const protobuf::ProtobufSchema>(std::move(linked));
 }
