@@ -28,6 +28,6 @@ dependencies:
   - re2
   - rocksdb
   - snappy
-  - spdlog
+  - spdlog >=1.15  # older ones bring their own fmt
   - zlib
   - zstd
