@@ -4,6 +4,7 @@
 #include "cli/cluster/brokers.h"
 #include "cli/commands/config_changes.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/prompt.h"
 #include "config/broker_options.h"
 
 namespace cli {
@@ -31,6 +32,9 @@ struct BrokerAlter {
         else std::puts("altered the default of all brokers");
         for (const auto& [key, value] : pairs)
             note_if_without_effect(config::find_broker_option(key));
+        for (const std::string& key : changes.unset)
+            if (config::find_broker_option(key) == nullptr)
+                print_note("Moldau has no option " + displayable(key));
         return base::ok();
     }
 

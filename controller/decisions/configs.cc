@@ -189,6 +189,16 @@ std::optional<Error> check_together(const Configs& configs) {
     return std::nullopt;
 }
 
+/// Whether a broker would refuse every connection, even the one that could undo the change.
+bool locks_out_clients(const Configs& configs) {
+    const auto value = [&](const char* name) {
+        const auto found = configs.find(name);
+        return found == configs.end() ? std::string() : found->second;
+    };
+    return value("max.connections") == "0" || (value("max.connections.per.ip") == "0" &&
+                                               value("max.connections.per.ip.overrides").empty());
+}
+
 v1::Record config_record_of(const Resource& r, const std::string& key,
                             const std::optional<std::string>& value) {
     if (r.type == kTopicResource) return metadata::topic_config_record(r.name, key, value);
@@ -222,6 +232,10 @@ kafka::Outcome<Records> changed(const State& state, int8_t type, const std::stri
         if (auto e = registry_configs_error(resource->now, next)) return *e;
         if (auto e = schema_validation_error(state.image, next)) return *e;
     }
+    if (locks_out_clients(next) && !locks_out_clients(resource->now))
+        return invalid_request(
+            "this would lock out all clients: max.connections must be above 0, and so must "
+            "max.connections.per.ip unless max.connections.per.ip.overrides is set with it");
 
     Records records;
     for (const auto& [key, value] : next)

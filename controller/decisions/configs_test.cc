@@ -253,6 +253,21 @@ TEST_F(AlterConfigs, WhatKafkaTakesAtRunTimeIsTaken) {
               ErrorCode::none);
 }
 
+TEST_F(AlterConfigs, ConnectionLimitsMustAdmitSomeClient) {
+    const std::string per_ip = "max.connections.per.ip", overrides = per_ip + ".overrides";
+    for (const char* broker : {"", "1"}) {
+        for (const char* zero : {"0", "00"})
+            EXPECT_EQ(code(kBrokerResource, broker, {{"max.connections", kSet, zero}}),
+                      ErrorCode::invalid_request);
+        EXPECT_EQ(code(kBrokerResource, broker, {{per_ip, kSet, "0"}}), ErrorCode::invalid_request);
+        EXPECT_EQ(
+            code(kBrokerResource, broker, {{per_ip, kSet, "0"}, {overrides, kSet, "10.0.0.7:5"}}),
+            ErrorCode::none);
+        EXPECT_EQ(code(kBrokerResource, broker, {{overrides, kSet, ""}}),
+                  ErrorCode::invalid_request);
+    }
+}
+
 TEST_F(AlterConfigs, SchemaValidationNeedsALevelThatOlderBrokersLack) {
     const std::string name = "value.schema.validation.strict";
     set_level(metadata::kLevelWithSchemaRegistry - 1);

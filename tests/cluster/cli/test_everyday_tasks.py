@@ -34,6 +34,9 @@ def test_a_brokers_option_overrides_the_default_of_all(trio):
     trio("broker", "alter", 1, "--delete", "log.retention.ms")
     wait_for(1, "172800000", "cluster, dynamic")
     assert "node.id" in trio("broker", "alter", 1, "--set", "node.id=5", code=ERROR).err
+    for limit in "max.connections", "max.connections.per.ip":
+        assert "lock out" in trio("broker", "alter", "--all", "--set", f"{limit}=0", code=ERROR).err
+    assert "no option log.retention.mss" in trio("broker", "alter", "--all", "--delete", "log.retention.mss").err
     assert "no broker 9" in trio("broker", "alter", 9, "--set", "log.retention.ms=1", code=ERROR).err
     for wrong in ([1], ["--set", "a=b"], [1, "--all", "--set", "a=b"]):
         trio("broker", "alter", *wrong, code=USAGE)
