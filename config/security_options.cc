@@ -278,7 +278,8 @@ base::Status check_security_text(const Option& option, std::string_view text) {
         if (option.name == "ssl.principal.mapping.rules")
             return identity::PrincipalRules::parse(text).status();
         if (option.name == "sasl.oauthbearer.jwks.endpoint.url") return check_url(text);
-        if (option.name == "initial.users.file") return check_is_path(text, "=");
+        if (option.name == "initial.users.file" && !text.starts_with('/'))
+            return check_is_path(text, "=");
         if (option.name.ends_with(".location")) return check_is_path(text, "-----BEGIN");
         return base::ok();
     };

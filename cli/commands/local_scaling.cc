@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
@@ -37,6 +38,13 @@ void note_pinned_replication(const local::BrokerFolder& folder) {
             local::local_command("restart " + std::to_string(folder.id()), folder.cluster_path()));
 }
 
+void note_single_controller(const std::vector<local::Member>& all) {
+    if (std::ranges::count_if(all, [](const auto& m) { return m.settings.controller; }) == 1)
+        print_note(
+            "the cluster has a single controller, and is unavailable without it. To test failover, "
+            "start a new one with --brokers 3");
+}
+
 struct LocalAdd {
     Directory directory;
     Common common;
@@ -64,6 +72,7 @@ struct LocalAdd {
         if (balance.state.empty() || balance.state == BalanceStatus::off)
             print_note("the balancer is off, so no replica moves here: moldau balance resume");
         note_pinned_replication(folders.front());
+        if (!controller) note_single_controller(local::members(folders));
         look(client, note_unreplicated_topics).IgnoreError();  // the brokers were added regardless
         return base::ok();
     }

@@ -280,6 +280,8 @@ base::Status apply_profile(CLI::App& app) {
     if (app.get_option_no_throw("--profile") == nullptr) return base::ok();
     const ConnectionFlags flags = connection_flags(app);
     ASSIGN_OR_RETURN(const ClusterTarget target, local::find_target(flags));
+    if (!flags.bootstrap && !flags.own_node && !flags.names_registry && target.bootstrap.empty())
+        local::note_stopped_cluster();
     if (target.profile.empty() && !target.is_local) return base::ok();
     replace_value(*app.get_option("--bootstrap"), target.bootstrap);
     replace_value(*app.get_option("--command-config"), target.command_config);

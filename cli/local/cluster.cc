@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <thread>
 
@@ -78,6 +79,29 @@ base::Status ended(const Started& started) {
         name_of(started.member.folder) + " ended before it served" + end_of_log(started);
     const bool refused = exit_code_of_child(started.process) == static_cast<int>(Exit::usage);
     return refused ? base::invalid(what) : base::internal(what);
+}
+
+/// A variable that is meant for another broker would start this one without its data.
+base::Status check_data_not_overridden(const BrokerFolder& folder) {
+    std::error_code missing;
+    if (!std::filesystem::exists(folder.data_path() + "/meta.properties", missing))
+        return base::ok();
+    for (const char* variable : {"KAFKA_LOG_DIRS", "KAFKA_CFG_LOG_DIRS", "MOLDAU_LOG_DIRS"})
+        if (const char* dirs = std::getenv(variable);
+            dirs != nullptr &&
+            std::string_view(dirs).find(folder.data_path()) == std::string_view::npos)
+            return base::invalid(std::string(variable) + " would start " + name_of(folder) +
+                                 " without its data in " + folder.data_path() + "\nRun: unset " +
+                                 variable);
+    return base::ok();
+}
+
+base::Status already_running(const BrokerFolder& folder, const Process& process) {
+    std::string text = name_of(folder) + " runs already, as process " + std::to_string(process.pid);
+    if (look(process).value_or(Look{}).paused)
+        text += "\nIt is paused: moldau " +
+                local_command("resume " + std::to_string(folder.id()), folder.cluster_path());
+    return base::already_exists(text);
 }
 
 std::vector<std::string> addresses(const Member& member, const std::string& voters, bool secured) {
@@ -205,9 +229,7 @@ base::Status check_not_relocated(const std::vector<BrokerFolder>& folders) {
 
 base::Status can_start(const std::vector<Member>& starting) {
     for (const Member& m : starting)
-        if (const auto running = m.folder.process())
-            return base::already_exists(name_of(m.folder) + " runs already, as process " +
-                                        std::to_string(running->pid));
+        if (const auto running = m.folder.process()) return already_running(m.folder, *running);
     for (const Member& m : starting) {
         // Other ports don't separate them: the metadata log still has the old addresses.
         if (const auto other = m.folder.running_copy())
@@ -215,6 +237,7 @@ base::Status can_start(const std::vector<Member>& starting) {
                                         ", and the brokers of both copies would join each "
                                         "other\nStop that one first: moldau " +
                                         local_command("stop", *other));
+        RETURN_IF_ERROR(check_data_not_overridden(m.folder));
         RETURN_IF_ERROR(port_is_free(m.settings.port));
         if (m.settings.controller_port != 0)
             RETURN_IF_ERROR(port_is_free(m.settings.controller_port));

@@ -1,6 +1,9 @@
 #include "cli/local/discovery.h"
 
+#include <algorithm>
+
 #include "cli/local/cluster.h"
+#include "cli/terminal/prompt.h"
 
 namespace cli::local {
 
@@ -17,6 +20,15 @@ base::Result<ClusterTarget> find_target(const ConnectionFlags& flags) {
     if (!flags.command_config && target.command_config.empty() && !flags.names_registry)
         target.command_config = running->command_config;
     return target;
+}
+
+void note_stopped_cluster() {
+    const auto folders = find_brokers(kDefaultDirectory);
+    const auto has_default_port = [](const Member& member) { return member.settings.port == 9092; };
+    if (folders.ok() && std::ranges::none_of(members(*folders), has_default_port))
+        print_note(
+            "the cluster in ./.moldau is stopped, so this command uses localhost:9092. To start "
+            "it: moldau local start");
 }
 
 }  // namespace cli::local

@@ -22,6 +22,7 @@
 #include "cli/terminal/files.h"
 #include "cli/terminal/shell_quote.h"
 #include "config/property_text.h"
+#include "config/value_mistakes.h"
 
 namespace cli::local {
 namespace {
@@ -68,6 +69,10 @@ base::Status BrokerFolder::prepare(bool controller) const {
         return base::invalid("the path " + cluster_path_ +
                              " has a comma, backslash or line break, which log.dirs can't "
                              "hold\nChoose another with --dir.");
+    if (!config::path_mistake(cluster_path_).empty())
+        return base::invalid("the path " + cluster_path_ +
+                             " looks like it has a variable or placeholder, which log.dirs "
+                             "refuses\nChoose another with --dir.");
     std::error_code error;
     fs::create_directories(data_path(), error);
     if (error) return base::internal("can't make " + data_path() + ": " + error.message());
@@ -221,6 +226,22 @@ base::Result<std::vector<BrokerFolder>> cluster_brokers(const std::string& clust
     for (int32_t id = 0; id <= found.back().id(); ++id)
         if (!removed.contains(id)) out.emplace_back(cluster_path, id);
     return out;
+}
+
+std::string stop_command_for(const std::string& pid) {
+    const fs::path broker = config_directory_of("/proc/" + pid);
+    if (!broker.is_absolute() || !broker.filename().string().starts_with(folder_prefix)) return "";
+    if (const auto folders = find_brokers(broker.parent_path());
+        folders.ok() && std::ranges::any_of(*folders, &BrokerFolder::has_pid_file))
+        return "moldau " + local_command("stop", broker.parent_path());
+    // The folder was deleted while the cluster ran.
+    std::string command = "kill";
+    std::error_code error;
+    for (fs::directory_iterator proc("/proc", error), end; !error && proc != end;
+         proc.increment(error))
+        if (config_directory_of(*proc).parent_path() == broker.parent_path())
+            command += " " + proc->path().filename().string();
+    return command;
 }
 
 bool is_same_file(const std::string& a, const std::string& b) {

@@ -91,4 +91,7 @@ bool is_same_file(const std::string& a, const std::string& b);
 /// "local VERB", with --dir unless the cluster is in the default directory.
 std::string local_command(const std::string& verb, const std::string& cluster_path);
 
+/// The command that stops the local cluster to which this process belongs; empty if there is none.
+std::string stop_command_for(const std::string& pid);
+
 }  // namespace cli::local

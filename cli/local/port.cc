@@ -13,6 +13,8 @@
 #include <sstream>
 #include <string>
 
+#include "cli/local/folder.h"
+
 namespace cli::local {
 namespace {
 
@@ -61,7 +63,9 @@ std::string holder(uint16_t port) {
         if (!holds(process->path(), socket)) continue;
         std::string program;
         std::getline(std::ifstream(process->path() / "comm"), program);
-        return program + " (process " + name + ")";
+        const std::string stop = stop_command_for(name);
+        return program + " (process " + name + ")" +
+               (stop.empty() ? "" : ", whose cluster ends with: " + stop);
     }
     return "";
 }

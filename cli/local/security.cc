@@ -2,9 +2,11 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "absl/strings/str_cat.h"
 #include "base/text_file.h"
+#include "base/utf8.h"
 #include "cli/local/properties.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
@@ -21,6 +23,13 @@ constexpr const char* mechanism = "SCRAM-SHA-256";
 /// All brokers share this name, so none needs to know how many there are.
 constexpr const char* node_name = "moldau-node";
 constexpr const char* token_key_variable = "MOLDAU_DELEGATION_TOKEN_SECRET_KEY";
+
+/// Java reads properties as ISO 8859-1, so other characters need the escapes that JSON has too.
+std::string ascii_escaped(const std::string& path) {
+    if (!base::valid_utf8(path)) return path;
+    const std::string quoted = nlohmann::json(path).dump(-1, ' ', /*ensure_ascii=*/true);
+    return quoted.substr(1, quoted.size() - 2);
+}
 
 }  // namespace
 
@@ -48,11 +57,11 @@ base::Status Security::write_client_settings() const {
         "security.protocol=SASL_SSL\n"
         "ssl.truststore.type=PEM\n"
         "ssl.truststore.location=",
-        Authority::trust_path(path_),
+        ascii_escaped(Authority::trust_path(path_)),
         "\n"
         "ssl.keystore.type=PEM\n"
         "ssl.keystore.location=",
-        admin_path(), "\nsasl.mechanism=", mechanism,
+        ascii_escaped(admin_path()), "\nsasl.mechanism=", mechanism,
         "\nsasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required "
         "username=\"",
         first_user, "\" password=\"", password, "\";\n");
@@ -67,7 +76,11 @@ base::Status Security::rebase_client_settings() const {
         trusted == Authority::trust_path(origin) &&
         property_value(text, "ssl.keystore.location") == Security(origin).admin_path();
     if (origin == path_ || !is_generated) return base::ok();
-    return write_file(client_path(), rebase_paths(text, origin, path_), secret_mode);
+    // Releases up to 0.3.0 did not escape it.
+    const std::string escaped = rebase_paths(text, origin, ascii_escaped(origin));
+    return write_file(client_path(),
+                      rebase_paths(escaped, ascii_escaped(origin), ascii_escaped(path_)),
+                      secret_mode);
 }
 
 base::Status Security::enable() const {

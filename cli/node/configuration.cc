@@ -27,6 +27,7 @@ config::Environment environment_variables() {
     out.erase("MOLDAU_BROKERS");
     out.erase("MOLDAU_COMMAND_CONFIG");
     out.erase("MOLDAU_PROFILE");
+    out.erase("MOLDAU_IMAGE");  // for the compose files
     for (const auto& [option, variable] : access_variables)
         if (config::broker_options().find(option) == nullptr) out.erase(variable);
     return out;

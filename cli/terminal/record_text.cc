@@ -1,5 +1,6 @@
 #include "cli/terminal/record_text.h"
 
+#include <charconv>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/escaping.h"
@@ -83,6 +84,15 @@ std::optional<std::string> field(const RecordView& record, char letter) {
     }
 }
 
+/// The byte of a leading \xNN.
+std::optional<char> hex_escape(std::string_view text) {
+    if (!text.starts_with("\\x") || text.size() < 4) return std::nullopt;
+    uint8_t byte = 0;
+    const char* const end = text.data() + 4;
+    if (std::from_chars(text.data() + 2, end, byte, 16).ptr != end) return std::nullopt;
+    return static_cast<char>(byte);
+}
+
 std::string escaped(char letter) {
     switch (letter) {
         case 'r':
@@ -141,9 +151,10 @@ base::Status check_record_format(std::string_view format, bool has_delivery_coun
          at = format.find_first_of("%\\", at + 2)) {
         const std::string_view rest = format.substr(at);
         if (rest.size() == 1 || rest.front() != '%') continue;
-        if (rest.starts_with("%v{"))
+        if (rest.starts_with("%v{") || rest.starts_with("%h{%"))
             return base::invalid(
-                "--format: %v takes no modifier in braces\nFor binary values: -o json");
+                "--format: " + std::string(rest.substr(0, 2)) +
+                " takes no modifier in braces\nFor binary values and headers: -o json");
         if (!field(sample, rest[1]))
             return base::invalid("--format: '" + displayable(rest.substr(0, 2)) +
                                  "' is not a placeholder here\nUse %% for a percent sign, " +
@@ -160,6 +171,11 @@ std::string record_text(const RecordView& record, std::string_view format, bool 
     };
     std::string out;
     for (size_t i = 0; i < format.size(); ++i) {
+        if (const auto byte = hex_escape(format.substr(i))) {
+            out += *byte;
+            i += 3;
+            continue;
+        }
         const bool last = i + 1 == format.size();
         if (format[i] == '%' && !last) out += shown(format[++i]);
         else if (format[i] == '\\' && !last) out += escaped(format[++i]);

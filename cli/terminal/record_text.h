@@ -44,8 +44,8 @@ std::string record_json(const RecordView& record);
 /// kInvalidArgument: record_text() would print part of `format` in place of a record's data.
 base::Status check_record_format(std::string_view format, bool has_delivery_count = false);
 
-/// Fills a format of kcat's kind: the placeholders of record_format_help, %%, \n, \r, \t and \\.
-/// `for_terminal` escapes the control characters in fields, other than newlines and tabs.
+/// Fills a format of kcat's kind: the placeholders of record_format_help, %%, \n, \r, \t, \xNN and
+/// \\. `for_terminal` escapes the control characters in fields, other than newlines and tabs.
 std::string record_text(const RecordView& record, std::string_view format,
                         bool for_terminal = false);
 

@@ -25,6 +25,8 @@ TEST(RecordText, FillsTheFormat) {
 }
 
 TEST(RecordText, LeavesUnknownEscapesAndAFinalPercentSign) {
+    EXPECT_EQ(record_text(record(), "\\x00\\x41\\xg1\\x4"), std::string("\0A\\xg1\\x4", 9));
+    EXPECT_FALSE(check_record_format("%h{%k=%v}").ok());
     EXPECT_TRUE(check_record_format("%%q \\q %").ok());
     EXPECT_EQ(record_text(record(), "%%q \\q %"), "%q \\q %");
 }

@@ -59,7 +59,7 @@ def ports(rows):
 
 @pytest.mark.parametrize("released", [False, True])
 def test_a_copied_or_moved_folder_uses_its_own_files(project, released):
-    original, copy, moved = project("original"), project("a copy"), project("moved")
+    original, copy, moved = project("originál"), project("a copy"), project("moved 日本🚚")
     before = original.start("--brokers 1 --secure")
     original("produce orders", stdin="one\n")
     original("local stop")
@@ -72,9 +72,11 @@ def test_a_copied_or_moved_folder_uses_its_own_files(project, released):
     copy("local stop")
 
     original.folder.rename(moved.folder)
+    assert "without its data" in moved("local start --detach", env={"KAFKA_LOG_DIRS": "elsewhere"}, code=USAGE).err
     assert ports(moved("local start --detach -o json").json) == ports(before)
     assert moved("consume orders -e").out == "one\n"
     assert not original.folder.exists()
+    assert (moved.folder / "client.properties").read_bytes().isascii(), "Java reads it as ISO 8859-1"
     assert "replication.factor" not in moved.properties.read_text()
 
 
@@ -100,6 +102,8 @@ def test_a_copy_does_not_share_a_log_directory_outside_the_folder(project, tmp_p
     shutil.copytree(original.folder, copy.folder)
     assert f"both would write to {tmp_path}/disk" in copy("local start --detach", code=ERROR).err
     assert "comma" in copy("local start --detach --port 0 --dir a,b", code=USAGE).err
+    assert "--dir" in copy("local start --detach --port 0 --dir $x", code=USAGE).err
+    assert "empty" in copy("local start --detach --dir ''", code=USAGE).err
 
 
 def test_clusters_that_start_at_once_get_different_ports(project):
@@ -132,12 +136,39 @@ def test_faults_are_in_effect_on_return_and_commands_find_the_live_brokers(proje
     run("topic list", env={"MOLDAU_BROKERS": started[0]["address"]}, code=ERROR)
     assert ports(run("local start 0 -o json").json) == ports(started)
 
+    for fault in "kill 0", "cut 0 1", "pause 2":
+        run(f"local {fault}")
+    assert "once 2 of the 3 run and reach it" in run("local start 0").out
+    assert "moldau local resume 2" in run("local start 2", code=ERROR).err
+    for broker in range(3):
+        run(f"local kill {broker}")
+
+
+def test_a_taken_port_names_the_command_that_frees_it(project):
+    first, second = project("py=3.11"), project("second")
+    row, = first("local start --detach --port 0 --brokers 1 --secure -o json", env={"MOLDAU_IMAGE": "moldau:1"}).json
+    start = f"local start --detach --brokers 1 --port {ports([row])[0]}"
+    assert re.search(r"moldau local stop --dir .*py=3\.11", second(start, code=ERROR).err)
+    first.folder.rename(project("elsewhere").folder)
+    assert f"kill {row['pid']}\n" in second(start, code=ERROR).err
+
+
+def test_a_command_beside_a_stopped_cluster_says_where_it_goes(project):
+    run = project()
+    run.start("--brokers 1")
+    run("local stop")
+    # The missing file ends the command before it connects.
+    command = ("topic", "list", "--command-config", "missing")
+    assert "is stopped, so this command uses localhost:9092" in moldau(*command, cwd=run.path).err
+    assert "is stopped" not in moldau(*command, cwd=run.path, env={"MOLDAU_BROKERS": "localhost:1"}).err
+
 
 def test_one_broker_grows_to_three(project):
     run = project()
     run.start("--brokers 1")
     run("topic create before")
-    assert "keep a single replica: before." in run("local add 2").err
+    notes = run("local add 2").err
+    assert "keep a single replica: before." in notes and "a single controller" in notes
     run("topic create after")
     assert len(run("topic describe after -o json").json[0]["partitions"][0]["replicas"]) == 3
 
