@@ -14,7 +14,7 @@ namespace bj = boost::json;
 
 bj::value parse_object(std::string_view text, bj::storage_ptr storage, std::string& error) {
     // By default the parser rejects invalid UTF-8, and nesting deeper than 32.
-    bj::error_code code;
+    boost::system::error_code code;
     bj::value root = bj::parse(text, code, std::move(storage));
     if (code) error = "it is not valid JSON (" + code.message() + ")";
     else if (!root.is_object()) error = "it is not a JSON object";

@@ -30,7 +30,7 @@ void check_request(State& state, SchemaCache& cache, http::Method method, std::s
     CHECK(response.status == 200 || response.status / 100 == 4) << response.status;
     // These routes return a schema's bare text.
     const bool bare = response.status == 200 && target.find("/schema", 1) != std::string_view::npos;
-    boost::json::error_code error;
+    boost::system::error_code error;
     boost::json::parse(response.body, error, {}, {.max_depth = 64});
     CHECK(bare || !error) << response.body;
     for (const Record& record : outcome.records) {
