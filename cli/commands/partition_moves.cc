@@ -167,8 +167,9 @@ struct CancelCommand {
 void add_move(CLI::App& partition, Chosen& chosen) {
     auto [move, options] = add_client_command<MoveCommand>(partition, chosen, "move",
                                                            "Move partitions to other brokers");
-    move->add_option("TOPIC:NUMBER", options->partitions,
-                     "The partitions (with --from: only these of what it has)");
+    move->add_option("PARTITION", options->partitions,
+                     "The partitions (with --from: only these of what it has)")
+        ->option_text("TOPIC:NUMBER");
     move->add_option("--to", options->to,
                      "The new replicas: brokers separated by commas, the preferred leader first")
         ->delimiter(',')
@@ -194,7 +195,8 @@ void add_partition_moves(CLI::App& partition, Chosen& chosen) {
     auto [cancel, cancel_options] = add_client_command<CancelCommand>(
         partition, chosen, "cancel",
         "Cancel reassignments: the partitions keep their earlier replicas");
-    cancel->add_option("TOPIC:NUMBER", cancel_options->partitions, "The partitions");
+    cancel->add_option("PARTITION", cancel_options->partitions, "The partitions")
+        ->option_text("TOPIC:NUMBER");
     cancel->add_flag("--all", cancel_options->all, "All that move");
 }
 

@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "cli/commands/shell.h"
 #include "cli/help/page.h"
@@ -26,6 +27,8 @@ help::Argument describe_argument(const CLI::Option& option) {
     for (const std::string& name : option.get_snames()) out.names.push_back("-" + name);
     for (const std::string& name : option.get_lnames()) out.names.push_back("--" + name);
     if (out.names.empty()) out.value = option.get_name(true);
+    // For what CLI11 does not allow in a name, such as a colon.
+    if (!option.get_option_text().empty()) out.value = option.get_option_text();
     if (option.get_items_expected_max() > 0) {
         help::apply_type(option.get_type_name(), out);
         out.default_value = option.get_default_str();
@@ -83,8 +86,10 @@ std::string with_short_limits(const std::string& message) {
     constexpr std::string_view words = " not in range ";
     const size_t at = message.rfind(words);
     if (at == std::string::npos) return message;
-    const std::pair<std::string, std::string> limits =
-        absl::StrSplit(message.substr(at + words.size()), " to ");
+    // "1 to 9", or "[1 - 9]" in later versions.
+    const std::string range = absl::StrReplaceAll(message.substr(at + words.size()),
+                                                  {{"[", ""}, {"]", ""}, {" - ", " to "}});
+    const std::pair<std::string, std::string> limits = absl::StrSplit(range, " to ");
     const auto shortened = [](std::string number) {
         if (number.find('.') == std::string::npos) return number;
         number.erase(number.find_last_not_of('0') + 1);
