@@ -99,6 +99,8 @@ class Dispatcher {
         if (!accepted.socket.is_open()) return;
         grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
         connection.fd = accepted.socket.release();
+        // Current versions of gRPC require a valid descriptor here, but never use it.
+        connection.listener_fd = connection.fd;
         // gRPC's keepalive does not cover a write that the peer never takes, and neither a call nor
         // the server can end before that write.
         io::set_tcp_timeout(connection.fd, keepalive_timeout_);
