@@ -4,9 +4,11 @@
 function(moldau_link_statically program)
     set(folder /usr/lib/${CMAKE_LIBRARY_ARCHITECTURE})
     file(GLOB archives ${folder}/libabsl_*.a)
-    foreach(name grpc++ grpc gpr upb address_sorting protobuf re2 rocksdb)
+    foreach(name grpc++ grpc gpr upb address_sorting re2 rocksdb)
         list(APPEND archives ${folder}/lib${name}.a)
     endforeach()
+    # The registry looks up the well-known types by name, so no symbol refers to their object files.
+    list(APPEND archives "$<LINK_LIBRARY:WHOLE_ARCHIVE,${folder}/libprotobuf.a>")
     target_link_libraries(${program} PRIVATE ${archives} ${BZ2_LIBRARY})
     target_link_options(${program} PRIVATE LINKER:--as-needed)
 endfunction()
