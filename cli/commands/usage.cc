@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <limits>
 #include <set>
 
@@ -91,12 +92,13 @@ std::string with_short_limits(const std::string& message) {
                                                   {{"[", ""}, {"]", ""}, {" - ", " to "}});
     const std::pair<std::string, std::string> limits = absl::StrSplit(range, " to ");
     const auto shortened = [](std::string number) {
-        if (number.find('.') == std::string::npos) return number;
+        if (number.find('.') == std::string::npos || number.find('e') != std::string::npos)
+            return number;
         number.erase(number.find_last_not_of('0') + 1);
         if (number.ends_with('.')) number.pop_back();
         return number;
     };
-    if (limits.second.size() > std::numeric_limits<double>::max_exponent10)
+    if (std::strtod(limits.second.c_str(), nullptr) > std::numeric_limits<float>::max())
         return message.substr(0, at) + " is too small, or not a number";
     return message.substr(0, at) + " is not a number from " + shortened(limits.first) + " to " +
            shortened(limits.second);
