@@ -44,13 +44,6 @@ struct BringUp {
     Common common;
     std::string told = "serves";
 
-    static bool can_reach(const BrokerFolder& from, const BrokerFolder& to) {
-        const auto cuts = local::Faults(from.cluster_path()).read();
-        const auto process = to.process();
-        return process && !local::look(*process).value_or(local::Look{}).paused &&
-               std::ranges::count(cuts, local::Cut::between(from.id(), to.id())) == 0;
-    }
-
     base::Status run(const Member& member) const {
         ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
         std::vector<Member> all{member};
@@ -59,7 +52,7 @@ struct BringUp {
         for (Member& other : local::members(folders)) {
             if (other.folder.id() == member.folder.id()) continue;
             if (other.settings.controller) ++controllers;
-            if (other.settings.controller && can_reach(member.folder, other.folder)) ++running;
+            if (other.settings.controller && other.folder.process()) ++running;
             all.push_back(std::move(other));
         }
         std::ranges::sort(all, {}, [](const Member& m) { return m.folder.id(); });
@@ -70,9 +63,8 @@ struct BringUp {
         if (running < majority)
             return print_local_result(
                 directory, common.format,
-                fmt::format(
-                    "broker {} started (process {}); it serves once {} of the {} run and reach it",
-                    member.folder.id(), started.process.pid, majority, controllers));
+                fmt::format("broker {} started (process {}); it serves once {} of the {} run",
+                            member.folder.id(), started.process.pid, majority, controllers));
         base::Function<bool()> never = [] { return false; };
         RETURN_IF_ERROR(
             local::wait_until_ready({started}, {member.folder.id()}, common.deadline(), never));

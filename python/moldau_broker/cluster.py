@@ -82,7 +82,9 @@ class Cluster:
         self._local("kill", broker)
 
     def start(self, broker: int) -> None:
-        """Starts a killed broker with its data and ports, and returns once it serves."""
+        """Starts a killed broker with its data and ports, and returns once it serves.
+
+        It times out if cuts or pauses keep the broker from a majority of the controllers."""
         self._local("start", broker, _TIMEOUT)
 
     def pause(self, broker: int) -> None:

@@ -125,6 +125,7 @@ def test_faults_are_in_effect_on_return_and_commands_find_the_live_brokers(proje
     assert [row["cut_from"] for row in run("local cut 0 1 -o json").json] == [[1], [0], []]
     assert applied() == [1, 1, 0]
     assert run("local pause 0 -o json").json[0]["state"] == "paused"
+    assert "moldau local resume 0" in run("local start 0", code=ERROR).err
     run("local heal")
     assert applied() == [1, 0, 0]
     run("local resume 0")
@@ -135,13 +136,6 @@ def test_faults_are_in_effect_on_return_and_commands_find_the_live_brokers(proje
     assert run("consume test -e").out == "alive\n"
     run("topic list", env={"MOLDAU_BROKERS": started[0]["address"]}, code=ERROR)
     assert ports(run("local start 0 -o json").json) == ports(started)
-
-    for fault in "kill 0", "cut 0 1", "pause 2":
-        run(f"local {fault}")
-    assert "once 2 of the 3 run and reach it" in run("local start 0").out
-    assert "moldau local resume 2" in run("local start 2", code=ERROR).err
-    for broker in range(3):
-        run(f"local kill {broker}")
 
 
 def test_a_taken_port_names_the_command_that_frees_it(project):
