@@ -4,6 +4,7 @@ import http.client
 import re
 import shutil
 import subprocess
+import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -139,8 +140,9 @@ def install(source: Path, target: Path) -> None:
 
 
 def expired_authority(path: Path) -> Path:
-    subprocess.run(["openssl", "x509", "-new", "-subj", "/CN=retired", "-days", "-1", "-out", path,
+    subprocess.run(["openssl", "x509", "-new", "-subj", "/CN=retired", "-days", "0", "-out", path,
                     "-key", path.parent / "new/authority.pem"], capture_output=True, check=True)
+    time.sleep(1.1)  # it is valid for the second in which it was made
     return path
 
 
