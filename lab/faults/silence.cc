@@ -1,6 +1,5 @@
 #include "lab/faults/silence.h"
 
-#include <linux/filter.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -22,9 +21,13 @@ bool set_socket_option(int socket, int name, const T& value) {
     return ::setsockopt(socket, SOL_SOCKET, name, &value, sizeof value) == 0;
 }
 
+/// Demands a higher time to live than packets have. A socket filter needs privileges on recent
+/// kernels.
 bool drop_all_packets(int socket) {
-    sock_filter drop{.code = BPF_RET | BPF_K, .jt = 0, .jf = 0, .k = 0};
-    return set_socket_option(socket, SO_ATTACH_FILTER, sock_fprog{.len = 1, .filter = &drop});
+    const int max_ttl = 255;
+    // This fails for IPv4 sockets, which don't need it.
+    ::setsockopt(socket, IPPROTO_IPV6, IPV6_MINHOPCOUNT, &max_ttl, sizeof max_ttl);
+    return ::setsockopt(socket, IPPROTO_IP, IP_MINTTL, &max_ttl, sizeof max_ttl) == 0;
 }
 
 bool is_tcp_socket(int descriptor) {

@@ -9,7 +9,7 @@
 namespace lab {
 
 /// Makes a dead process look like a dead machine: packets to its ports are dropped, and no
-/// connection is closed or refused. This process holds the sockets, each with a filter that drops
+/// connection is closed or refused. This process holds the sockets, each set to drop
 /// everything, which needs no root.
 class Silence {
   public:
