@@ -13,6 +13,7 @@ Nothing is run a second time.
 
 import argparse
 import os
+import signal
 import subprocess
 import sys
 import time
@@ -91,6 +92,8 @@ def main():
     not_installed = downloads.install(sorted({job.group for job in jobs}), step)
     if reason := namespaces.why_unavailable():
         step(f"the tests share this machine's network: {reason}")
+    else:
+        signal.signal(signal.SIGINT, signal.SIG_DFL)  # the jobs' namespaces end with this process
     step(f"{len(jobs)} test files and programs, {pool.worker_count()} at a time; output in {folder / 'reports'}")
     count = pool.run_all(jobs, folder / "reports", {**os.environ, **SANITIZER_OPTIONS.get(preset, {})}, step)
     count.failed += not_installed

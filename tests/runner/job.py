@@ -48,9 +48,12 @@ def run(job: Job, reports: pathlib.Path, environment: Mapping[str, str]) -> Outc
     variables = {**environment, "TMPDIR": str(scratch), "TEST_TMPDIR": f"{scratch}/", "GTEST_OUTPUT": f"xml:{report}"}
     options = [f"--junitxml={report}", f"--basetemp={scratch}/pytest"] if job.kind == Kind.PYTEST else []
     started = time.monotonic()
+    # Linux divides the processors among sessions, and each broker has its own. In one session, the clients of all jobs
+    # would starve. Without a namespace, a job must stay where Ctrl-C reaches it, so that it stops its brokers.
+    own_session = not namespaces.why_unavailable()
     with log.open("wb") as file:
         process = spawn([*namespaces.isolated(), *job.command, *options], cwd=job.cwd, env=variables,
-                        stdin=subprocess.DEVNULL, stdout=file, stderr=file)
+                        stdin=subprocess.DEVNULL, stdout=file, stderr=file, start_new_session=own_session)
     with kill_after(process, job.timeout_seconds):
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
