@@ -3,7 +3,8 @@
 import os
 import socket
 
-# Tests that have to share a network get disjoint ranges from tests/runner/pool.py.
+# Tests that have to share a network get disjoint ranges from tests/runner/pool.py. They leave out range 0:
+# the stored samples of releases have its addresses, and their nodes would reach another test's cluster.
 RANGE_VARIABLE = "TEST_PORT_RANGE"
 RANGES, PORT_COUNT = 5, 80
 FIRST_PORT = 21610 + PORT_COUNT * int(os.environ.get(RANGE_VARIABLE, "0"))

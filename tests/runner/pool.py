@@ -39,7 +39,7 @@ def run_all(jobs: Sequence[Job], reports: pathlib.Path, environment: Mapping[str
             while idle and (job := next_job(pending, [job for job, _ in running.values()])):
                 pending.remove(job)
                 worker = idle.pop()
-                port_range = {ports.RANGE_VARIABLE: str(worker)} if namespaces.why_unavailable() else {}
+                port_range = {ports.RANGE_VARIABLE: str(worker + 1)} if namespaces.why_unavailable() else {}
                 running[threads.submit(run, job, reports, {**environment, **port_range})] = job, worker
             done, _ = concurrent.futures.wait(running, PROGRESS_SECONDS, concurrent.futures.FIRST_COMPLETED)
             if not done:

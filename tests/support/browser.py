@@ -24,7 +24,9 @@ class Browser:
     """A context manager that quits the browser on exit."""
 
     def __init__(self, theme="light"):
-        program, driver = shutil.which("chromium-headless-shell"), shutil.which("chromedriver")
+        # Not the script on PATH: the driver would kill only that, and leave the browser running.
+        program = shutil.which("chromium-headless-shell", path="/usr/lib/chromium")
+        driver = shutil.which("chromedriver")
         if not program or not driver:
             pytest.skip("Debian's packages chromium-headless-shell and chromium-driver are missing")
         scheme, self.width, self.height = THEMES[theme]

@@ -78,15 +78,19 @@ class Consumer:
             **({"heartbeat.interval.ms": 300} if protocol == "classic" else {"group.protocol": protocol}),
             "fetch.wait.max.ms": 100, **SECURITY})
         self.assigned = []
+        self.pending = None
 
     def subscribe(self, topics):
         self.consumer.subscribe(topics)
 
     def assign(self, topic, partitions):
-        self.assigned = [TopicPartition(topic, p) for p in partitions]
-        self.consumer.assign(self.assigned)
+        self.pending = self.assigned = [TopicPartition(topic, p) for p in partitions]
 
     def poll(self, seconds):
+        # Not earlier: an assignment starts an offset reset, which would race with a seek that follows it.
+        if self.pending:
+            self.consumer.assign(self.pending)
+            self.pending = None
         records = []
         # Asked for many, it waits for them all, or until the time is over.
         for message in self.consumer.consume(1, seconds) + self.consumer.consume(500, 0):
@@ -111,10 +115,10 @@ class Consumer:
             at = self.bounds(tp.topic, tp.partition)[1] if resolve else offset
             partitions.append(TopicPartition(tp.topic, tp.partition, at))
         self.resolved = {(tp.topic, tp.partition): tp.offset for tp in partitions}
-        self.consumer.assign(partitions)
+        self.pending = partitions
 
     def seek(self, topic, partition, offset):
-        self.consumer.assign([TopicPartition(topic, partition, offset)])
+        self.pending = [TopicPartition(topic, partition, offset)]
 
     def position(self, topic, partition):
         at = self.consumer.position([TopicPartition(topic, partition)])[0].offset
