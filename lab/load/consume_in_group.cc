@@ -18,6 +18,8 @@ class RdMember final : public Member {
         // Lost partitions already belong to another member, so their commit is rejected.
         membership_.before_revocation = [this] { RdMember::commit(); };
     }
+    /// librdkafka may never complete a commit that is made while it closes.
+    ~RdMember() override { membership_.before_revocation = nullptr; }
 
     void step() override {
         constexpr int wait_ms = 50;
@@ -39,7 +41,8 @@ class RdMember final : public Member {
         const auto error =
             rd_kafka_commit_queue(membership_.client(), offsets, results.get(), nullptr, nullptr);
         if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return error;
-        while (!shared_.cluster_lost) {
+        const auto deadline = shared_.deadline();
+        while (!shared_.cluster_lost && std::chrono::steady_clock::now() < deadline) {
             const std::unique_ptr<rd_kafka_event_t, cli::Destroy<rd_kafka_event_destroy>> result(
                 rd_kafka_queue_poll(results.get(), wait_ms));
             if (result) return rd_kafka_event_error(result.get());
