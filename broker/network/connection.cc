@@ -176,6 +176,11 @@ bool Connection::can_start_request() const {
 bool Connection::admits(kafka::ApiKey key) const {
     // A Fetch is charged when it completes, so pipelined fetches would bypass the quota.
     if (key == kafka::ApiKey::fetch && fetches_by_quota_) return false;
+    // Behind a waiting Fetch, an early response would arrive stale and undo what the client has
+    // learned from other brokers meanwhile.
+    const bool names_leaders =
+        key == kafka::ApiKey::metadata || key == kafka::ApiKey::find_coordinator;
+    if (names_leaders && pipeline_.in_work() > 0) return false;
     const auto effect = effect_of(key);
     return pipeline_.admits(effect) &&
            (effect != Effect::appends || produce_window_.admits(local_.shard.now()));
