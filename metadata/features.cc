@@ -17,7 +17,7 @@ base::Status needs_newer_version(const std::string& what) {
 }  // namespace
 
 const Features& supported_features() {
-    static const Features features{{kMetadataVersion, {1, kLevelWithLinks}},
+    static const Features features{{kMetadataVersion, {1, kLevelWithSafeguards}},
                                    {kGroupVersion, {0, 1}},
                                    {kShareVersion, {0, 2}},
                                    {kTransactionVersion, {0, 2}}};
@@ -74,6 +74,10 @@ bool schema_registry_served(const Image& image) {
 
 bool links_served(const Image& image) {
     return level_of(image, kMetadataVersion) >= kLevelWithLinks;
+}
+
+bool safeguards_served(const Image& image) {
+    return level_of(image, kMetadataVersion) >= kLevelWithSafeguards;
 }
 
 bool consumer_groups_served(const Image& image) { return level_of(image, kGroupVersion) >= 1; }

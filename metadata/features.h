@@ -27,6 +27,7 @@ namespace metadata {
 /// 10. the records of consumer groups (KIP-848) and share groups (KIP-932), and their state topic
 /// 11. the schema registry's topic, and ACLs for subjects
 /// 12. links to other clusters
+/// 13. safeguards: the cluster's defaults for durability and deletion
 inline const std::string kMetadataVersion = "metadata.version";
 inline constexpr int16_t kLevelWithRecovery = 2;
 inline constexpr int16_t kLevelWithTransactions = 3;
@@ -39,6 +40,7 @@ inline constexpr int16_t kLevelWithBalancer = 9;
 inline constexpr int16_t kLevelWithGroupProtocols = 10;
 inline constexpr int16_t kLevelWithSchemaRegistry = 11;
 inline constexpr int16_t kLevelWithLinks = 12;
+inline constexpr int16_t kLevelWithSafeguards = 13;
 
 /// Kafka's feature that selects the transaction protocol: at level 2, clients and coordinators
 /// follow KIP-890. Requires kLevelWithTransactions.
@@ -75,6 +77,7 @@ bool audit_served(const Image&);
 bool balancer_served(const Image&);
 bool schema_registry_served(const Image&);
 bool links_served(const Image&);
+bool safeguards_served(const Image&);
 bool consumer_groups_served(const Image&);
 bool share_groups_served(const Image&);
 bool dead_letters_served(const Image&);
