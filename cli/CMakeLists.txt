@@ -62,6 +62,7 @@ moldau_library(cli
         commands/link.cc commands/link_checks.cc commands/link_cut_over.cc
         links/link_check.cc links/link_flags.cc links/link_requests.cc links/link_reversal.cc links/link_verify.cc
         links/link_view.cc links/link_wait.cc links/log_cursor.cc links/rights_verify.cc links/source_survey.cc
+        commands/link_reverse.cc links/reversal_plan.cc
         help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
         local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
         local/discovery.cc local/port_claim.cc local/properties.cc commands/local_logs.cc

@@ -94,9 +94,10 @@ bool NameFilter::matches(std::string_view name) const {
     return std::ranges::any_of(include, covers) && std::ranges::none_of(exclude, covers);
 }
 
-bool follows_log_start(const Configs& options) {
+std::optional<bool> follows_log_start(const Configs& options) {
     const auto found = options.find(kFollowLogStart);
-    return found == options.end() || found->second == "true";
+    if (found == options.end()) return std::nullopt;
+    return found->second == "true";
 }
 
 base::Result<LinkSettings> parse_link_options(const Configs& options) {
@@ -119,7 +120,8 @@ base::Result<LinkSettings> parse_link_options(const Configs& options) {
     reader.read("promote.quiet.ms", out.promote_quiet_ms, 0, hour_ms);
     reader.read("max.bytes.per.second", out.max_bytes_per_second, 1, int64_t{1} << 40);
     reader.read_start("start", out.start_timestamp);
-    reader.read(kFollowLogStart, out.follow_log_start);
+    if (options.contains(kFollowLogStart))
+        reader.read(kFollowLogStart, out.follow_log_start.emplace());
     reader.read("skip.missed.records", out.skip_missed_records);
     reader.read("replication.factor", out.replication_factor, 1,
                 std::numeric_limits<int16_t>::max());

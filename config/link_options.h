@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,10 +38,10 @@ struct LinkSettings {
     bool promote_follows_pace = true;        // false if promote.quiet.ms is set
     int64_t max_bytes_per_second = -1;       // max.bytes.per.second, for each broker; -1: no limit
     int64_t start_timestamp = earliest;      // start: earliest, latest or milliseconds since 1970
-    bool follow_log_start = true;            // follow.log.start
-    bool skip_missed_records = false;        // skip.missed.records
-    int64_t replication_factor = -1;         // replication.factor; -1: the cluster's default
-    Configs client;                          // all other options
+    std::optional<bool> follow_log_start = {};  // follow.log.start; unset: depends on the topic
+    bool skip_missed_records = false;           // skip.missed.records
+    int64_t replication_factor = -1;            // replication.factor; -1: the cluster's default
+    Configs client;                             // all other options
 };
 
 /// kInvalidArgument names an invalid value or a missing bootstrap.servers. Does not check the
@@ -48,7 +49,7 @@ struct LinkSettings {
 base::Result<LinkSettings> parse_link_options(const Configs&);
 
 /// LinkSettings::follow_log_start of valid options.
-bool follows_log_start(const Configs&);
+std::optional<bool> follows_log_start(const Configs&);
 
 /// Whether the option's value must never be shown or logged.
 bool is_link_secret(std::string_view name);

@@ -91,8 +91,17 @@ inline bool has_listed_topics(const DescribedLink& link) {
     return sync != nullptr && sync->age_ms >= 0;
 }
 
+/// The sync that fails while a selected topic of the source has no copy.
+inline constexpr char new_topics_sync[] = "new_topics";
+
+/// Names those topics and the causes, as of the last contact with the source; empty: none.
+inline std::string missing_topics(const DescribedLink& link) {
+    const auto found = std::ranges::find(link.sync, new_topics_sync, &SyncProgress::part);
+    return found == link.sync.end() ? "" : found->error;
+}
+
 /// A phrase for the whole link: "finished", "promoting", "paused", "failed" if a partition has,
-/// "retrying", "starting", "catching up" or "caught up".
+/// "retrying", "starting", "incomplete" if a topic has no copy, "catching up" or "caught up".
 inline std::string link_condition(const DescribedLink& link, const CopyTotals& totals) {
     if (link.state != base::LinkState::active) return std::string(base::name(link.state));
     if (totals.failed > 0) return "failed";
@@ -100,6 +109,7 @@ inline std::string link_condition(const DescribedLink& link, const CopyTotals& t
     const bool cannot_list = sync != nullptr && sync->age_ms < 0 && !sync->error.empty();
     if (cannot_list || !totals.error.empty()) return "retrying";
     if (!has_listed_topics(link)) return "starting";
+    if (!missing_topics(link).empty()) return "incomplete";
     return totals.behind > 0 ? "catching up" : "caught up";
 }
 

@@ -188,7 +188,8 @@ std::optional<CopyFailed> PartitionCopy::missed_deletion(const Fetched& fetched,
                                                          base::TimestampMs wall) const {
     if (!rules_.delete_retention_ms) return std::nullopt;
     const base::TimestampMs safe_from =
-        wall - std::max(*rules_.delete_retention_ms, catching_up_after_ms);
+        std::min(std::max(wall - *rules_.delete_retention_ms, rules_.tombstones_since_ms),
+                 wall - catching_up_after_ms);
     if (std::max(complete_at_, rules_.created_ms) >= safe_from) return std::nullopt;
     const base::Offset from = next_offset(log);
     auto removed = first_compacted(fetched.records, from);
@@ -199,12 +200,13 @@ std::optional<CopyFailed> PartitionCopy::missed_deletion(const Fetched& fetched,
         return std::nullopt;
     return CopyFailed{
         base::CopyFailure::records_missed, *removed,
-        absl::StrCat("the copy was behind for longer than delete.retention.ms, and the source has "
-                     "compacted the log from offset ",
-                     *removed,
-                     ", so deleted keys or aborted records could stay here. Raise that option at "
-                     "the source, and delete the topic here to copy it again; or set "
-                     "skip.missed.records=true and resume the link")};
+        absl::StrCat(
+            "the copy was behind for longer than delete.retention.ms, and the source has "
+            "compacted the log from offset ",
+            *removed,
+            ", so deleted keys or aborted records could stay here. Delete the topic here "
+            "to copy it again, or accept that: set skip.missed.records=true and resume "
+            "the link. A longer delete.retention.ms at the source only prevents it next time")};
 }
 
 /// Kafka's cleaner may have removed every batch up to the log end. But tiered storage also

@@ -45,7 +45,9 @@ struct CopyRules {
     /// Compaction at the source may remove a tombstone or a transaction marker of this age before
     /// it is copied. Nothing if that can't happen, or is accepted.
     std::optional<int64_t> delete_retention_ms = {};
-    base::TimestampMs created_ms = 0;  // no record was copied before
+    base::TimestampMs created_ms = 0;           // no record was copied before
+    base::TimestampMs tombstones_since_ms = 0;  // see metadata::Copy
+    bool began_empty = false;                   // see metadata::CopiedPartition
 };
 
 /// A partition in the source's metadata.
@@ -108,6 +110,10 @@ class PartitionCopy {
 
     /// At least the bytes that were appended and are not committed yet.
     uint64_t uncommitted_bytes(const CopyLog&);
+    /// Whether copying has begun, and neither the log nor the metadata shows that to a next leader.
+    bool has_unrecorded_start(const CopyLog& log) const {
+        return fetched_once_ && !rules_.began_empty && next_offset(log) == 0;
+    }
     const std::optional<CopyFailed>& failure() const { return failure_; }
     /// All but the size of the log and the rate.
     kafka::CopyProgress progress(const CopyLog&, base::InstantMs now);
@@ -116,7 +122,9 @@ class PartitionCopy {
     static constexpr int max_empty_responses = 3;
 
     /// Whether the first offset is settled, so that a later start of the source means a loss.
-    bool has_begun(const CopyLog& log) const { return fetched_once_ || log.end() > 0; }
+    bool has_begun(const CopyLog& log) const {
+        return fetched_once_ || rules_.began_empty || log.end() > 0;
+    }
     base::Offset next_offset(const CopyLog& log) const {
         return std::max(log.end(), fetch_from(log).offset);
     }

@@ -342,5 +342,24 @@ TEST_F(LinkCompactedCopy, StopsAtARemovedTail) {
     EXPECT_EQ(log_.end(), 10);
 }
 
+TEST_F(LinkCompactedCopy, ARaisedRetentionDoesNotHideEarlierRemovals) {
+    begin({.compacted = true,
+           .delete_retention_ms = 100 * retention_ms,
+           .tombstones_since_ms = now_ - retention_ms});
+    records_at({12});
+    EXPECT_EQ(failure().reason, CopyFailure::records_missed);
+}
+
+TEST_F(LinkPartitionCopy, TheNextLeaderOfAnEmptyCopyMissesRecordsToo) {
+    begin();
+    EXPECT_FALSE(copy_.has_unrecorded_start(log_));
+    no_records(0);
+    EXPECT_TRUE(copy_.has_unrecorded_start(log_));
+    copy_ = {};
+    begin({.began_empty = true});
+    out_of_range(25, 40);
+    EXPECT_EQ(failure().reason, CopyFailure::records_missed);
+}
+
 }  // namespace
 }  // namespace links

@@ -36,13 +36,23 @@ void add_to_commit(kafka::OffsetCommitRequest& commit, const NamedPartition& par
 
 }  // namespace
 
+bool PositionSync::Seen::is_in_cut_records(const Position& ours, const CopiedRange& copy) const {
+    if (!copy.cut || ours.offset <= std::max(copy.cut->offset, std::min(offset, copy.end)))
+        return false;
+    if (ours.leader_epoch >= 0) return ours.leader_epoch < copy.cut->epoch;
+    // Without an epoch, only a change shows that a consumer has committed it since.
+    return overrides && (cut_position < 0 || cut_position == ours.offset);
+}
+
 PositionSync::Seen& PositionSync::observe(const std::string& group, const NamedPartition& partition,
                                           base::Offset offset, const CopiedRange& copy,
                                           base::InstantMs now) {
     Seen& seen = groups_[group].seen[partition];
     if (seen.offset == offset) return seen;
     // After a reversal, positions here are left from the time when this cluster was the source.
-    seen = {.offset = offset, .overrides = seen.offset >= 0 || copy.cut.has_value()};
+    seen = {.offset = offset,
+            .overrides = seen.offset >= 0 || copy.cut.has_value(),
+            .cut_position = seen.cut_position};
     last_changes_[partition.topic] = {now, group};
     return seen;
 }
@@ -68,6 +78,12 @@ kafka::OffsetCommitRequest PositionSync::plan(const std::string& group, const Po
         Seen& seen = observe(group, partition, wanted.offset, copy, now);
         const auto found = home.positions.find(partition);
         const Position* const ours = found == home.positions.end() ? nullptr : &found->second;
+        const bool is_cut = ours != nullptr && seen.is_in_cut_records(*ours, copy);
+        if (home.has_members && is_cut) {
+            seen.cut_position = ours->offset;
+            unsettled[partition.topic].add(cut_positions_note, group);
+            continue;
+        }
         if (home.has_members) {
             seen.settle();
             const char* const reason = "groups that have members here don't get positions";
@@ -82,7 +98,7 @@ kafka::OffsetCommitRequest PositionSync::plan(const std::string& group, const Po
             continue;
         }
         const base::Offset offset = std::min(wanted.offset, copy.end);
-        bool needed = ours == nullptr || ours->offset < offset;
+        bool needed = ours == nullptr || ours->offset < offset || is_cut;
         if (!needed && ours->offset > wanted.offset) {
             // An earlier supervisor may have committed it, before a rewind at the source.
             const bool by_link = !seen.applied && !home.had_members && ours->leader_epoch < 0 &&

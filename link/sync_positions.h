@@ -49,6 +49,10 @@ struct PositionChange {
     std::string group;
 };
 
+/// Begins the note on groups that would skip records, and can't be set back yet.
+inline constexpr char cut_positions_note[] =
+    "groups with a position in truncated records are set back once their members here have left";
+
 /// The rules:
 ///
 /// - A group that has members here is left alone.
@@ -57,6 +61,7 @@ struct PositionChange {
 ///   committed epoch is higher than the partition's.
 /// - A position that a consumer committed here is lowered only when the source's changes, which
 ///   shows that the group still lives there. In doubt, reading twice is better than skipping.
+/// - A position in records that `reverse` has cut is always set back. A promotion waits for that.
 class PositionSync {
   public:
     /// An unchanged position is committed again after `refresh_ms`, so that it doesn't expire.
@@ -82,6 +87,10 @@ class PositionSync {
         bool overrides = false;  // until it is applied, it replaces even a higher position here
         /// The position here has been brought in line with it. A higher one is then not the link's.
         bool applied = false;
+        base::Offset cut_position = -1;  // the position here that waits to be set back
+
+        /// Whether the position here dates from before the cut, and lies beyond it and `offset`.
+        bool is_in_cut_records(const Position& ours, const CopiedRange&) const;
 
         void settle() {
             overrides = false;

@@ -178,5 +178,33 @@ TEST_F(PositionSyncTest, RemembersWhenAPositionLastChanged) {
     EXPECT_EQ(positions.last_changes().at("orders").group, "g");
 }
 
+TEST_F(PositionSyncTest, APositionInCutRecordsIsSetBackOnceADeadMemberHasExpired) {
+    copies[partition].cut = {100, 4};
+    source[partition] = {120};
+    for (const base::LeaderEpoch epoch : {3, -1}) {
+        positions.retain({});
+        consume_here(200, epoch);
+        home.has_members = true;
+        EXPECT_EQ(sync(), -1);
+        EXPECT_EQ(sync(), -1);
+        EXPECT_THAT(unsettled["orders"].text(), testing::HasSubstr(cut_positions_note));
+        home.has_members = false;
+        EXPECT_EQ(sync(), 120);
+        EXPECT_TRUE(unsettled.empty());
+    }
+}
+
+TEST_F(PositionSyncTest, AMemberThatCommitsAfterAReversalKeepsItsPlace) {
+    copies[partition].cut = {100, 4};
+    home.has_members = true;
+    consume_here(200, -1);
+    sync();
+    consume_here(210, -1);
+    sync();
+    EXPECT_TRUE(unsettled.empty());
+    home.has_members = false;
+    EXPECT_EQ(sync(), -1);
+}
+
 }  // namespace
 }  // namespace links

@@ -90,6 +90,45 @@ void add_described_acls(const kafka::DescribeAclsResponse& response, std::set<ri
                        .permission = static_cast<rights::Permission>(entry.permission_type)});
 }
 
+bool MovedTopics::detaches(const rights::Acl& acl) const {
+    const auto is_covered = [&](const std::string& topic) { return acl.pattern.covers(topic); };
+    return acl.pattern.type == rights::ResourceType::topic &&
+           std::ranges::any_of(moved, is_covered) &&
+           (acl.operation == rights::Operation::write || std::ranges::none_of(copied, is_covered));
+}
+
+std::set<rights::Acl> followed_acls(const metadata::Image& image, const metadata::Link& link,
+                                    const std::set<rights::Acl>& source, Notes& left_out) {
+    const char* const reason = "changes of ACLs that cover promoted topics are not copied";
+    MovedTopics topics;
+    topics.moved.assign(link.deleted_topics.begin(), link.deleted_topics.end());
+    for (const auto& topic : metadata::topics_of(image, link))
+        (base::is_cut_over(topic->copy->state) ? topics.moved : topics.copied)
+            .push_back(topic->name);
+    std::set<rights::Acl> out = source;
+    std::vector<rights::Acl> added;
+    for (const rights::Acl& acl : source)
+        if (rights::validation_error(acl).empty() && !image.acls()->contains(acl))
+            added.push_back(acl);
+    // A withheld DENY may be the exception to a new ALLOW that also covers copies.
+    const bool withholds_denial = std::ranges::any_of(added, [&](const rights::Acl& acl) {
+        return acl.permission == rights::Permission::deny && topics.detaches(acl);
+    });
+    const MovedTopics only_moved{topics.moved, {}};
+    for (const rights::Acl& acl : added) {
+        const bool may_widen = withholds_denial && acl.permission == rights::Permission::allow;
+        if (!(may_widen ? only_moved : topics).detaches(acl)) continue;
+        out.erase(acl);
+        left_out.add(reason, acl_text(acl));
+    }
+    for (const rights::Acl& acl : link.rights->acls) {
+        if (source.contains(acl) || !image.acls()->contains(acl) || !topics.detaches(acl)) continue;
+        out.insert(acl);
+        left_out.add(reason, acl_text(acl));
+    }
+    return out;
+}
+
 SyncRequests acl_changes(const metadata::Image& image, const metadata::Link& link,
                          const std::set<rights::Acl>& source, Notes& errors) {
     struct Rows {

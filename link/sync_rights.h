@@ -14,6 +14,21 @@ namespace links {
 
 void add_described_acls(const kafka::DescribeAclsResponse&, std::set<rights::Acl>& to);
 
+/// The topics of a link of which only some are cut over.
+struct MovedTopics {
+    std::vector<std::string> moved;
+    std::vector<std::string> copied;
+
+    /// Whether the ACL no longer follows the source, where operators lock the moved topics. One
+    /// that also covers copies still follows, unless it concerns Write, which no copy needs.
+    bool detaches(const rights::Acl&) const;
+};
+
+/// The ACLs that this cluster should have: the source's, but its own where MovedTopics detaches
+/// them. The changes that this withholds are added to `left_out`.
+std::set<rights::Acl> followed_acls(const metadata::Image&, const metadata::Link&,
+                                    const std::set<rights::Acl>& source, Notes& left_out);
+
 /// The requests must be applied in order, and none after one that has failed. No state in between
 /// allows what both the old and the new ACLs deny. A DENY that can't be stored here is added to
 /// `errors`, and no ALLOW for its type of resource is then added.

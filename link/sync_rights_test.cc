@@ -136,5 +136,27 @@ TEST_F(RightsSyncTest, ChangesAndRemovesOnlyTheQuotasThatTheLinkCreated) {
     EXPECT_THAT(left_out.text(), testing::HasSubstr("left out: vendor_rate of user=ann"));
 }
 
+TEST_F(RightsSyncTest, TheAclsOfAPromotedTopicNoLongerFollow) {
+    add_copy("orders", 1, {.state = base::CopyState::writable});
+    add_copy("later", 1);
+    store(acl("revoked"), true);
+    const auto on_all = [](rights::Acl one, rights::Operation operation) {
+        one.pattern.name = "*";
+        one.operation = operation;
+        return one;
+    };
+    constexpr auto deny = rights::Permission::deny;
+    const rights::Acl reader = on_all(acl("reader"), rights::Operation::read);
+    Notes left_out;
+    EXPECT_THAT(changes(followed_acls(image(), link(), {reader}, left_out)),
+                testing::ElementsAre("+User:reader"));
+    EXPECT_THAT(left_out.text(), testing::HasSubstr("User:revoked"));
+    const std::set source{reader, acl("reader", deny),
+                          on_all(acl("fenced", deny), rights::Operation::write),
+                          on_all(acl("banned", deny), rights::Operation::read)};
+    EXPECT_THAT(changes(followed_acls(image(), link(), source, left_out)),
+                testing::ElementsAre("+User:banned"));
+}
+
 }  // namespace
 }  // namespace links

@@ -52,13 +52,15 @@ int64_t retention_limit(const std::string& text) {
 }
 
 /// For a copy that may keep more than its source: its retention is only ever raised.
-void keep_longer_retention(const config::Configs& current, config::Configs& wanted) {
-    for (const char* const option : {"retention.bytes", "retention.ms"}) {
+void keep_longer_retention(const SelectedTopic& topic, config::Configs& wanted) {
+    config::Configs current = *topic.copy->configs;
+    current.insert(topic.retention.begin(), topic.retention.end());
+    for (const char* const option : retention_options) {
         const auto ours = current.find(option);
         const auto theirs = wanted.find(option);
         if (ours != current.end() && theirs != wanted.end() &&
             retention_limit(ours->second) > retention_limit(theirs->second))
-            theirs->second = ours->second;
+            wanted.erase(theirs);
     }
 }
 
@@ -101,7 +103,7 @@ void select_new_topics(const metadata::Image& image, const metadata::Link& link,
     for (const auto& [name, row] : source) {
         const auto existing = image.topic(name);
         if (existing && metadata::belongs_to(*existing, link)) continue;
-        if (!is_selected(*row, settings)) continue;
+        if (!is_selected(*row, settings) || link.deleted_topics.contains(name)) continue;
         const bool schemas = is_schemas_topic(*row, settings);
         if (const auto problem = creation_problem(image, *row, name, schemas); !problem.empty())
             out.problems[name].add(problem, name);
@@ -126,6 +128,29 @@ bool is_selected(const SourceTopicRow& row, const config::LinkSettings& settings
     // By convention such a topic belongs to the cluster, so a pattern does not select it.
     if (name.starts_with("__") && !base::contains(settings.topics.include, name)) return false;
     return settings.topics.matches(name);
+}
+
+std::shared_ptr<const metadata::Link> link_that_selects(const metadata::Image& image,
+                                                        const std::string& topic) {
+    SourceTopicRow row;
+    row.name = topic;
+    for (const auto& [name, link] : image.links()) {
+        if (link->state == base::LinkState::finished || link->deleted_topics.contains(topic))
+            continue;
+        const auto settings = config::parse_link_options(link->options);
+        if (settings.ok() && is_selected(row, *settings)) return link;
+    }
+    return nullptr;
+}
+
+std::vector<std::string> unlisted_topics(const kafka::MetadataResponse& source,
+                                         const config::LinkSettings& settings) {
+    std::vector<std::string> out;
+    for (const std::string& name : settings.topics.include)
+        if (name.find('*') == std::string::npos && settings.topics.matches(name) &&
+            std::ranges::none_of(source.topics, [&](const auto& row) { return row.name == name; }))
+            out.push_back(name);
+    return out;
 }
 
 bool is_origin_of(const SourceTopicRow& row, const metadata::Topic& copy) {
@@ -189,7 +214,8 @@ std::optional<kafka::SyncLinkRequest::Topic> topic_change(const SelectedTopic& t
         const config::Configs none;
         const config::Configs& current = topic.copy ? *topic.copy->configs : none;
         config::Configs wanted = copied_configs(*configs, left_out);
-        if (!settings.follow_log_start) keep_longer_retention(current, wanted);
+        if (topic.copy && !metadata::follows_source_start(*topic.copy, settings.follow_log_start))
+            keep_longer_retention(topic, wanted);
         change.configs = config_changes(current, wanted);
     }
     if (!topic.copy) return configs == nullptr ? std::nullopt : std::optional(std::move(change));

@@ -1,5 +1,6 @@
 // Decides which topics a link creates, grows and reconfigures.
 #pragma once
+#include <array>
 #include <map>
 #include <memory>
 #include <optional>
@@ -22,6 +23,17 @@ using SourceConfigs = std::vector<kafka::DescribeConfigsResponse::DescribeConfig
 /// Whether a link with these settings copies the source's topic.
 bool is_selected(const SourceTopicRow&, const config::LinkSettings&);
 
+/// A link that would copy a topic of this name if the source had one; null if there is none.
+std::shared_ptr<const metadata::Link> link_that_selects(const metadata::Image&,
+                                                        const std::string& topic);
+
+/// The topics that the settings name in full, and that the source does not list.
+std::vector<std::string> unlisted_topics(const kafka::MetadataResponse& source,
+                                         const config::LinkSettings&);
+
+/// The options that limit a topic's retention.
+inline constexpr std::array retention_options{"retention.bytes", "retention.ms"};
+
 /// Whether the source's topic is the one that `copy` was made of, as far as ids and partition
 /// counts can show.
 bool is_origin_of(const SourceTopicRow&, const metadata::Topic& copy);
@@ -32,6 +44,7 @@ struct SelectedTopic {
     int32_t partitions = 0;
     std::shared_ptr<const metadata::Topic> copy;  // null: it is to be created
     bool holds_schemas = false;                   // it becomes, or is, our registry's topic
+    config::Configs retention = {};               // the copy's effective retention_options
 };
 
 struct TopicSelection {

@@ -149,5 +149,37 @@ TEST_F(TopicSyncTest, WithoutIdsFewerPartitionsShowAnotherTopic) {
     EXPECT_FALSE(is_origin_of(at_source("orders", 1, {}), *image().topic("orders")));
 }
 
+TEST_F(TopicSyncTest, AReversedTopicKeepsALongerRetentionThatItInherits) {
+    cluster.replay({metadata::copied_partition_record(
+        add_copy("orders", 1), 0, {.reversal_epoch = 1, .reversal_offset = 5})});
+    at_source("orders");
+    describe("retention.ms", "6", kSetForTopic);
+    SelectedTopic topic = select().topics.at(0);
+    topic.retention["retention.ms"] = "-1";
+    EXPECT_FALSE(topic_change(topic, &configs, settings, left_out));
+    topic.retention["retention.ms"] = "5";
+    EXPECT_TRUE(topic_change(topic, &configs, settings, left_out));
+}
+
+TEST_F(TopicSyncTest, ADeletedTopicsNameIsFreeAgain) {
+    metadata::Link changed = link();
+    changed.options = {{"bootstrap.servers", "kafka:9092"}};
+    changed.deleted_topics = {"orders"};
+    cluster.replay({metadata::link_record(changed)});
+    at_source("orders");
+    EXPECT_TRUE(selected().empty());
+    add_topic("orders", 1);
+    EXPECT_TRUE(select().problems.empty());
+    EXPECT_EQ(link_that_selects(image(), "orders"), nullptr);
+    EXPECT_EQ(link_that_selects(image(), "__consumer_offsets"), nullptr);
+    EXPECT_NE(link_that_selects(image(), "payments"), nullptr);
+}
+
+TEST_F(TopicSyncTest, FindsNamedTopicsThatTheSourceDoesNotList) {
+    at_source("orders");
+    settings.topics = {{"orders", "payments", "tmp", "shop*"}, {"tmp"}};
+    EXPECT_THAT(unlisted_topics(source, settings), ElementsAre("payments"));
+}
+
 }  // namespace
 }  // namespace links

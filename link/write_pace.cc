@@ -54,12 +54,9 @@ Notes WritePace::obstacles(const Promotion& promotion, const SyncedPositions& po
                  still_ms < unknown_pace_quiet_ms)
             out.add("waiting to see whether a slow producer writes", name);
         const auto reader = positions.readers_behind.find(name);
-        if (reader == positions.readers_behind.end()) continue;
-        const auto change = positions.last_changes.find(name);
-        const base::InstantMs changed_at =
-            change == positions.last_changes.end() ? topic.moved_at : change->second.at;
-        if (std::min(still_ms, topic.seen_at - changed_at) < uncommitted_quiet_ms)
-            out.add("groups that may still commit at the source", reader->second);
+        if (reader != positions.readers_behind.end())
+            out.add("groups with members at the source that have not committed the end",
+                    reader->second);
     }
     return out;
 }

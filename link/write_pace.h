@@ -19,8 +19,6 @@ class WritePace {
     static constexpr int64_t pause_memory_ms = 60'000;
     /// For a topic that has been watched for less than `max_pause_ms`.
     static constexpr int64_t unknown_pace_quiet_ms = 5000;
-    /// Clients commit every 5 s by default.
-    static constexpr int64_t uncommitted_quiet_ms = 7000;
 
     /// After each sync of groups.
     void observe(const CopiedRanges&, base::InstantMs now);

@@ -86,15 +86,12 @@ TEST_F(WritePaceTest, AnUnknownEndIsNeitherAWriteNorStandingStill) {
     EXPECT_EQ(obstacles(), "");
 }
 
-TEST_F(WritePaceTest, ARunningGroupGetsTimeToCommit) {
-    idle(20);
-    write(first);
+TEST_F(WritePaceTest, ARunningGroupMustCommitTheEndOrStop) {
     positions.readers_behind["orders"] = "billing";
-    idle(5);
-    positions.last_changes["orders"] = {now, "billing"};
-    idle(6);
-    EXPECT_EQ(obstacles(), "groups that may still commit at the source: billing");
-    idle(1);
+    idle(120);
+    EXPECT_EQ(obstacles(),
+              "groups with members at the source that have not committed the end: billing");
+    positions.readers_behind.clear();
     EXPECT_EQ(obstacles(), "");
 }
 

@@ -25,6 +25,12 @@ std::vector<std::shared_ptr<const Topic>> topics_of(const Image& image, const Li
     return out;
 }
 
+bool follows_source_start(const Topic& topic, std::optional<bool> option) {
+    const bool has_own_history =
+        topic.copy->created_ms == 0 && copied_partition(topic, 0).reversal_epoch >= 0;
+    return option.value_or(!has_own_history || is_repartition_topic(topic.name));
+}
+
 base::BrokerId supervisor_of(const Image& image, const Link& link) {
     // Rendezvous hashing: a link moves only when its broker leaves, or a preferred one joins.
     base::BrokerId best = kNoBroker;

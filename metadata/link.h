@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -40,6 +41,10 @@ struct Link {
     /// See config/link_options.h. Includes secrets: never log or return them.
     config::Configs options = {};
     std::shared_ptr<const LinkRights> rights = std::make_shared<const LinkRights>();
+    /// Topics that were cut over and then deleted here. The link does not copy them again.
+    std::set<std::string> deleted_topics = {};
+    /// The copies to which the option `start` applies exist. Later ones are copied whole.
+    bool start_applied = false;
 };
 
 /// The link's part of a topic. It stays when the topic becomes writable, and outlives the link.
@@ -53,6 +58,10 @@ struct Copy {
     int64_t since_ms = 0;  // when it entered the state, by the controller's wall clock
     Drain drain = {};
     int64_t created_ms = 0;  // 0 if the topic is older than its copying, as after `reverse`
+    /// Partitions from this index on appeared after Link::start_applied was set.
+    std::optional<base::PartitionIndex> first_later_partition = {};
+    /// The source may have removed older tombstones before its delete.retention.ms was raised.
+    int64_t tombstones_since_ms = 0;
 
     bool operator==(const Copy&) const = default;
 };
@@ -90,6 +99,11 @@ struct CopiedPartition {
     /// leads or follows, it sets aside its records of older epochs from `reversal_offset` on.
     base::LeaderEpoch reversal_epoch = -1;
     int64_t reversal_offset = -1;
+    /// The new source's `aborted`. Their records below `reversal_offset` are set aside too.
+    std::vector<Transaction> torn = {};
+
+    /// Copying began while the source's log was empty, so every later record belongs in the copy.
+    bool began_empty = false;
 
     bool failed() const { return failure.reason != base::CopyFailure::none; }
     bool operator==(const CopiedPartition&) const = default;
@@ -109,6 +123,12 @@ std::string read_only_message(const Topic&);
 bool belongs_to(const Topic&, const Link&);
 /// Those topics, by name.
 std::vector<std::shared_ptr<const Topic>> topics_of(const Image&, const Link&);
+
+/// Kafka Streams deletes the records of such a topic within seconds of processing them.
+inline bool is_repartition_topic(std::string_view name) { return name.ends_with("-repartition"); }
+/// Whether the source's log start replaces the copy's own retention. `option`: follow.log.start.
+/// By default a reversed topic keeps its retention, as it may have history that the source lacks.
+bool follows_source_start(const Topic&, std::optional<bool> option);
 
 /// The active broker that syncs the link and drives its promotions; kNoBroker if none is active.
 base::BrokerId supervisor_of(const Image&, const Link&);

@@ -16,6 +16,11 @@ void set_drain(v1::Drain* to, const Drain& drain) {
 
 Drain drain_of(const v1::Drain& r) { return {r.timeout_ms(), r.error()}; }
 
+void set_transaction(v1::CopiedPartition::Transaction* to, const CopiedPartition::Transaction& t) {
+    to->set_producer_id(t.producer_id);
+    to->set_first_offset(t.first_offset);
+}
+
 CopiedPartition copied_partition_of(const v1::CopiedPartition& r) {
     CopiedPartition out;
     if (r.has_failure())
@@ -31,7 +36,10 @@ CopiedPartition copied_partition_of(const v1::CopiedPartition& r) {
     if (r.has_reversal()) {
         out.reversal_epoch = r.reversal().epoch();
         out.reversal_offset = r.reversal().offset();
+        for (const auto& t : r.reversal().torn())
+            out.torn.push_back({t.producer_id(), t.first_offset()});
     }
+    out.began_empty = r.began_empty();
     return out;
 }
 
@@ -52,6 +60,8 @@ v1::Record link_record(const Link& link) {
         option->set_name(name);
         option->set_value(value);
     }
+    for (const auto& topic : link.deleted_topics) out->add_deleted_topics(topic);
+    out->set_start_applied(link.start_applied);
     return r;
 }
 
@@ -92,6 +102,8 @@ v1::Record copy_record(const base::TopicId& topic, const Copy& copy) {
     out->set_epoch(copy.epoch);
     out->set_since_ms(copy.since_ms);
     out->set_created_ms(copy.created_ms);
+    if (copy.first_later_partition) out->set_first_later_partition(*copy.first_later_partition);
+    out->set_tombstones_since_ms(copy.tombstones_since_ms);
     set_drain(out->mutable_drain(), copy.drain);
     return r;
 }
@@ -111,17 +123,15 @@ v1::Record copied_partition_record(const base::TopicId& topic, base::PartitionIn
         auto* end = out->mutable_end();
         end->set_offset(p.copied_end);
         end->set_source_end(p.source_end);
-        for (const auto& t : p.aborted) {
-            auto* aborted = end->add_aborted();
-            aborted->set_producer_id(t.producer_id);
-            aborted->set_first_offset(t.first_offset);
-        }
+        for (const auto& t : p.aborted) set_transaction(end->add_aborted(), t);
     }
     if (p.promotion_epoch >= 0) out->set_promotion_epoch(p.promotion_epoch);
     if (p.reversal_epoch >= 0) {
         out->mutable_reversal()->set_epoch(p.reversal_epoch);
         out->mutable_reversal()->set_offset(p.reversal_offset);
+        for (const auto& t : p.torn) set_transaction(out->mutable_reversal()->add_torn(), t);
     }
+    out->set_began_empty(p.began_empty);
     return r;
 }
 
@@ -149,7 +159,9 @@ base::Status Delta::set_link(const v1::Link& r) {
               .state = static_cast<base::LinkState>(r.state()),
               .since_ms = r.since_ms(),
               .drain = drain_of(r.drain()),
-              .source_cluster_id = r.source_cluster_id()};
+              .source_cluster_id = r.source_cluster_id(),
+              .start_applied = r.start_applied()};
+    link.deleted_topics.insert(r.deleted_topics().begin(), r.deleted_topics().end());
     for (const auto& option : r.options()) link.options[option.name()] = option.value();
     if (old) link.rights = old->rights;
     next_.links_.put(r.name(), std::make_shared<const Link>(std::move(link)));
@@ -183,15 +195,17 @@ base::Status Delta::set_copy(const v1::Copy& r) {
     const Topic* topic = current(uuid(r.topic_id()));
     if (topic == nullptr) return invalid_record("a copy of an unknown topic");
     Topic& editing = edit(*topic);
-    editing.copy =
-        std::make_shared<const Copy>(Copy{.link = r.link(),
-                                          .link_id = uuid(r.link_id()),
-                                          .source_topic_id = uuid(r.source_topic_id()),
-                                          .state = static_cast<base::CopyState>(r.state()),
-                                          .epoch = r.epoch(),
-                                          .since_ms = r.since_ms(),
-                                          .drain = drain_of(r.drain()),
-                                          .created_ms = r.created_ms()});
+    Copy copy{.link = r.link(),
+              .link_id = uuid(r.link_id()),
+              .source_topic_id = uuid(r.source_topic_id()),
+              .state = static_cast<base::CopyState>(r.state()),
+              .epoch = r.epoch(),
+              .since_ms = r.since_ms(),
+              .drain = drain_of(r.drain()),
+              .created_ms = r.created_ms(),
+              .tombstones_since_ms = r.tombstones_since_ms()};
+    if (r.has_first_later_partition()) copy.first_later_partition = r.first_later_partition();
+    editing.copy = std::make_shared<const Copy>(std::move(copy));
     auto& changed = topics_[editing.id].partitions;
     for (const auto& p : editing.partitions) changed.insert(p->index);
     return base::ok();

@@ -11,6 +11,7 @@
 #include "base/time.h"
 #include "io/shard.h"
 #include "kafka/errors.h"
+#include "kafka/messages/reversal_status.h"
 #include "replication/delayed_fetches.h"
 #include "replication/delayed_writes.h"
 #include "replication/exchange.h"
@@ -124,6 +125,8 @@ class Partition {
     storage::CopyPosition copy_position() const { return log_->copy().position(leader_epoch()); }
     /// For a source whose Fetch has no last_fetched_epoch, when its leader has changed.
     void recheck_copy() { log_->copy().recheck(); }
+    /// The space that a reversal needs for the records from `from` on, or its outcome.
+    kafka::ReplicaReversal describe_reversal(base::Offset from) const;
     /// These two wait for no acknowledgement. They fail with `unavailable` unless the topic is
     /// copying or draining, and where a produce with acks=all would be rejected.
     storage::CopyResult append_copied(base::MutableView batches,
@@ -309,6 +312,7 @@ class Partition {
     void let_go();
 
     // partition_set_aside.cc
+    void assign_reversal(const replica::Copy&);
     /// False: there is nothing to copy.
     bool begin_set_aside(const replica::Cut&);
     void finish_set_aside(const replica::Cut&, base::Offset from,
@@ -406,6 +410,8 @@ class Partition {
     std::optional<base::InstantMs> cut_again_at_;
 
     std::string link_;  // its name, while this is a copy
+    struct Reversal;
+    std::shared_ptr<Reversal> reversal_;  // the last one; null if there was none
 
     std::shared_ptr<set_aside::Archive> archive_;
     /// Whether the pool is copying the log's tail. Obsolete: the role has changed since it began.

@@ -16,6 +16,7 @@ void Partition::assign_copy(const replica::Copy& copy) {
     copy_mode_ = copy.mode;
     link_ = copy.link;
     follows_source_start_ = is_copy() && copy.follows_start;
+    assign_reversal(copy);
     if (!health().ok()) return;
     note(log_->copy().set_epochs({.promotion = copy.promotion_epoch,
                                   .reversal = copy.reversal_epoch,

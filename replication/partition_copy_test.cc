@@ -183,5 +183,43 @@ TEST_F(CopiedPartitionTest, AFailedSetAsideDelaysTheRole) {
     EXPECT_EQ(archive->stats().committed_records, 2);
 }
 
+TEST_F(CopiedPartitionTest, AReversalTruncatesNothingUntilTheRecordsFit) {
+    append("a", 2);
+    append("b", 2);
+    const auto bytes = static_cast<uint64_t>(partition->describe_reversal(0).bytes);
+    archive->set_options({.max_bytes = bytes - 1});
+    shards.settle();
+    reverse(0);
+    const auto retry = [this] {
+        shards.settle();
+        shards.pass(std::chrono::seconds(1));
+        partition->tick();
+        shards.settle();
+    };
+    for (int i = 0; i < 5; ++i) retry();
+    EXPECT_EQ(partition->log().end(), 4);
+    EXPECT_FALSE(partition->describe_reversal(0).done);
+    archive->set_options({.max_bytes = bytes});
+    retry();
+    EXPECT_TRUE(partition->leading());
+    EXPECT_EQ(partition->describe_reversal(0).records, 4);
+    EXPECT_EQ(archive->free_bytes(), 0U);
+}
+
+TEST_F(CopiedPartitionTest, AReversalSetsAsideATornTransactionWithoutItsNeighbours) {
+    write(7, 0);
+    write(8, 0);
+    append("a", 2, Acks::leader);
+    take_done();
+    write(7, 1);
+    shards.settle();
+    row.copy.torn = {{7, 0}};
+    reverse(4);
+    shards.settle();
+    EXPECT_EQ(partition->log().end(), 4);
+    EXPECT_EQ(partition->describe_reversal(0).first_offset, 0);
+    EXPECT_EQ(partition->describe_reversal(0).records, 2);
+}
+
 }  // namespace
 }  // namespace replication

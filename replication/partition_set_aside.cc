@@ -32,8 +32,40 @@ void log_copy(const std::string& label, const set_aside::Header& header, const s
 
 }  // namespace
 
+struct Partition::Reversal {
+    base::LeaderEpoch epoch = -1;
+    set_aside::Reversal lost;
+    set_aside::Copy outcome = {};
+};
+
+void Partition::assign_reversal(const replica::Copy& copy) {
+    if (copy.reversal_epoch < 0) reversal_.reset();
+    else if (!reversal_ || reversal_->epoch != copy.reversal_epoch)
+        reversal_ = std::make_shared<Reversal>(
+            Reversal{copy.reversal_epoch, {copy.reversal_offset, copy.torn}});
+}
+
+kafka::ReplicaReversal Partition::describe_reversal(base::Offset from) const {
+    kafka::ReplicaReversal out{.topic_id = id_.topic,
+                               .partition_index = id_.index,
+                               .compacted = log_->copy().may_be_compacted_past(from),
+                               .done = is_copy() && reversal_ && !log_->copy().reversal_cut()};
+    from = std::max(from, log_->start());
+    if (!out.done && from < log_->end())
+        out.bytes = static_cast<int64_t>(
+            set_aside::file_bytes(set_aside::tail_of(*log_, id_, from, high_watermark())));
+    if (!out.done) return out;
+    out.complete = reversal_->outcome.shortfall.empty();
+    if (const auto& header = reversal_->outcome.header) {
+        out.first_offset = header->first;
+        out.records = header->records;
+    }
+    return out;
+}
+
 bool Partition::begin_set_aside(const replica::Cut& cut) {
-    const base::Offset from = std::max(cut.to, log_->start());
+    const bool reverses = log_->copy().reversal_cut().has_value();
+    const base::Offset from = std::max(reverses ? reversal_->lost.first() : cut.to, log_->start());
     if (!archive_ || from >= log_->end()) return false;
     copying_ = Copying::for_cut;
     auto done = [weak = std::weak_ptr(alive_), &shard = shard_, cut, from](auto copy) {
@@ -41,7 +73,9 @@ bool Partition::begin_set_aside(const replica::Cut& cut) {
             if (const auto alive = weak.lock()) (*alive)->finish_set_aside(cut, from, copy);
         });
     };
-    archive_->add(set_aside::tail_of(*log_, id_, from, high_watermark()), std::move(done));
+    set_aside::Tail tail = set_aside::tail_of(*log_, id_, from, high_watermark());
+    if (reverses) tail.reversal = reversal_->lost;
+    archive_->add(std::move(tail), std::move(done));
     return true;
 }
 
@@ -52,6 +86,17 @@ void Partition::finish_set_aside(const replica::Cut& cut, base::Offset from,
         return;
     }
     if (!health().ok()) return;
+    if (log_->copy().reversal_cut()) {
+        // Every replica truncates these records, so none may do so without a copy.
+        if (!copy.ok()) {
+            if (std::exchange(failed_copies_, 1) == 0)
+                spdlog::warn(
+                    "{} reversal of link {} waits until offsets {} to {} can be set aside: {}",
+                    label(), link_, from, log_->end() - 1, base::message(copy.status()));
+            return postpone_cut();
+        }
+        reversal_->outcome = *copy;
+    }
     if (!copy.ok() && ++failed_copies_ < max_copy_attempts) return postpone_cut();
     failed_copies_ = 0;
     const base::Offset end = log_->end();

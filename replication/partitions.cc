@@ -328,6 +328,10 @@ void Partitions::limit_set_aside(const set_aside::Options& options) {
     for (const auto& archive : archives_) archive->set_options(options);
 }
 
+uint64_t Partitions::set_aside_free_bytes(size_t log_dir) const {
+    return archives_[log_dir]->free_bytes();
+}
+
 set_aside::Stats Partitions::set_aside_stats() const {
     set_aside::Stats out;
     for (const auto& archive : archives_) {

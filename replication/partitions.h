@@ -168,6 +168,7 @@ class Partitions {
     /// the other.
     void limit_set_aside(const set_aside::Options&);
     set_aside::Stats set_aside_stats() const;
+    uint64_t set_aside_free_bytes(size_t log_dir) const;
     /// Brings what only a journal has on disk into the segments. From any thread.
     void write_back_soon();
     /// Closes all logs cleanly; blocks. Not from a shard.

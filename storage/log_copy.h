@@ -98,6 +98,8 @@ class LogCopy {
         bool restart = false;  // as Log::restart_at; otherwise as Log::truncate_to
     };
     std::optional<Cut> reversal_cut() const;
+    /// Whether a reversal at this offset may drop the whole log, now or after the next roll.
+    bool may_be_compacted_past(base::Offset) const;
 
   private:
     friend class PartitionLog;

@@ -105,6 +105,10 @@ std::optional<LogCopy::Cut> LogCopy::reversal_cut() const {
     return Cut{.to = offset};
 }
 
+bool LogCopy::may_be_compacted_past(base::Offset offset) const {
+    return log_.config_.cleanup_compact || log_.compaction_.cleaned() > offset;
+}
+
 /// A log without records has no leader epochs that show whether it has been cut, so a row does.
 void LogCopy::add_rows(WriteBatch& batch) {
     if (epochs_.reversal <= stored_reversal_ || reversal_cut()) return;

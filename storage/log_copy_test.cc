@@ -415,5 +415,20 @@ TEST_F(LogCopyTest, AReversalEmptiesALogThatMayBeCompactedPastTheCut) {
     EXPECT_EQ(reversal_cut(), "restart at 0");
 }
 
+TEST_F(LogCopyTest, TheOldRecordsOfATableShareASegment) {
+    config.segment_bytes = 1 << 20;
+    config.segment_ms = 1000;
+    log->set_config(config);
+    const auto copy_at = [this](base::Offset offset, base::TimestampMs timestamp) {
+        Options options;
+        options.base_offset = offset;
+        copy({cleaner::batch_of({{"a", "1"}}, options, timestamp)});
+    };
+    for (int64_t i = 0; i < 20; ++i) copy_at(2 * i, 5000 * i);
+    EXPECT_EQ(files().size(), 1U);
+    copy_at(40, now);
+    EXPECT_GT(files().size(), 1U);
+}
+
 }  // namespace
 }  // namespace storage

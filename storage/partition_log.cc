@@ -206,7 +206,7 @@ kafka::Outcome<Appended> PartitionLog::number_and_write(const kafka::BatchBytes&
     const Appended appended{.first = batch.base_offset(),
                             .last = batch.last_offset(),
                             .log_append_time = by_append ? batch.max_timestamp() : -1};
-    if (must_roll_for(batch, bytes.size(), 0, now)) {
+    if (must_roll_for(batch, bytes.size(), 0, /*by_record_time=*/true, now)) {
         if (auto rolled = roll(now); !rolled.ok()) return storage_error(rolled);
     }
     std::vector<base::View> pieces{bytes.front()};
@@ -255,7 +255,10 @@ base::Status PartitionLog::append_replicated(base::View batches, base::LeaderEpo
         const auto wanted = check_replicated(*batch, next, epoch, at_most);
         if (!wanted.ok()) bad = wanted.status();
         if (!wanted.ok() || !*wanted) break;
-        if (must_roll_for(*batch, batch->size(), pending, now)) {
+        // The old records of a compacted log lie far apart, and would each get a segment.
+        const bool is_history =
+            config_.cleanup_compact && batch->max_timestamp() < now - segment_ms();
+        if (must_roll_for(*batch, batch->size(), pending, !is_history, now)) {
             if (pending > 0) RETURN_IF_ERROR(write(batches.first(pending), now));
             RETURN_IF_ERROR(roll(now));
             pending = 0;
@@ -289,12 +292,12 @@ base::Result<bool> PartitionLog::check_replicated(const kafka::BatchView& batch,
 /// Kafka's rules: by size, by the time between the first record of the segment and this batch, by
 /// size of the index, and by offsets that no longer fit an index entry.
 bool PartitionLog::must_roll_for(const kafka::BatchView& batch, uint64_t size, uint64_t pending,
-                                 base::TimestampMs now) const {
+                                 bool by_record_time, base::TimestampMs now) const {
     const Segment& s = active();
     const uint64_t held = s.bytes() + pending;
     if (held == 0) return false;
     if (held + size > config_.segment_bytes) return true;
-    const bool timed = s.first_timestamp() >= 0 && batch.max_timestamp() >= 0;
+    const bool timed = by_record_time && s.first_timestamp() >= 0 && batch.max_timestamp() >= 0;
     const int64_t age = timed ? batch.max_timestamp() - s.first_timestamp() : now - s.created_at();
     if (s.bytes() > 0 && age > segment_ms()) return true;
     if (s.index_bytes() + SparseIndex::entry_bytes > config_.segment_index_bytes) return true;

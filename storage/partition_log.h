@@ -121,7 +121,7 @@ class PartitionLog final : public Log {
     size_t segment_of(base::Offset offset) const;
 
     bool must_roll_for(const kafka::BatchView&, uint64_t size, uint64_t pending,
-                       base::TimestampMs now) const;
+                       bool by_record_time, base::TimestampMs now) const;
     int64_t segment_ms() const;
     /// Gives a batch that may be appended its offset and leader epoch, and writes it.
     kafka::Outcome<Appended> number_and_write(const kafka::BatchBytes&, base::LeaderEpoch,

@@ -7,6 +7,7 @@
 #include "broker/requests/auditing.h"
 #include "broker/requests/cluster_view.h"
 #include "broker/requests/internal_topics.h"
+#include "link/sync_topics.h"
 #include "metadata/internal_topics.h"
 #include "spdlog/spdlog.h"
 
@@ -89,12 +90,28 @@ void auto_create_in_background(const CallPtr& call, const std::set<std::string>&
 
 void auto_create_topics(const CallPtr& call, const std::set<std::string>& names,
                         base::Function<void(std::map<std::string, kafka::Error>)> done) {
+    // A link never copies into a topic that it has not created.
+    std::map<std::string, kafka::Error> refused;
+    std::set<std::string> allowed;
+    for (const auto& name : names) {
+        if (const auto link = links::link_that_selects(*call->local.image, name))
+            refused[name] = {kafka::ErrorCode::unknown_topic_or_partition,
+                             "not created automatically, as link " + link->name +
+                                 " selects this name: create it at the source, or here explicitly"};
+        else allowed.insert(name);
+    }
+    if (allowed.empty()) return done(std::move(refused));
+    auto finish = [refused = std::move(refused),
+                   done = std::move(done)](std::map<std::string, kafka::Error> failed) mutable {
+        failed.merge(refused);
+        done(std::move(failed));
+    };
     // Waiting for an absent controller would hold up the connection's later responses.
     const bool waits = differs(*call, config::Difference::wait_for_new_topic) &&
                        in_session(*call) && call->services.controller.controller_id() >= 0;
-    if (waits) return request_auto_creation(call, names, std::move(done));
-    auto_create_in_background(call, names);
-    done({});
+    if (waits) return request_auto_creation(call, allowed, std::move(finish));
+    auto_create_in_background(call, allowed);
+    finish({});
 }
 
 }  // namespace broker

@@ -21,6 +21,7 @@ using kafka::DescribeLogDirsResponse;
 
 struct ReplicaUsage : replication::Partitions::Usage {
     bool is_future = false;
+    std::optional<kafka::ReplicaReversal> reversal = {};
 };
 using Usages = std::vector<ReplicaUsage>;
 
@@ -32,9 +33,18 @@ bool has_broker_prefix(const std::string& path) {
     return digits != 0 && digits != std::string::npos && path[digits] == ':';
 }
 
-Usages usages_of(const replication::Partitions& partitions, const io::Shard& shard) {
+using ReversalOffsets = std::map<base::TopicPartition, base::Offset>;
+
+Usages usages_of(replication::Partitions& partitions, const io::Shard& shard,
+                 const ReversalOffsets& reversals) {
     Usages out;
-    for (const auto& usage : partitions.usage(shard)) out.push_back({usage, false});
+    for (const auto& usage : partitions.usage(shard)) {
+        out.push_back({usage, false});
+        const auto from = reversals.find(usage.id);
+        if (from == reversals.end()) continue;
+        if (const auto partition = partitions.find(usage.id); partition.ok())
+            out.back().reversal = (*partition)->describe_reversal(from->second);
+    }
     for (const auto& usage : partitions.future_usage(shard)) out.push_back({usage, true});
     return out;
 }
@@ -76,6 +86,12 @@ DescribeLogDirsResponse log_dirs_response(const Call& call, const DescribeLogDir
         std::error_code ignored;  // on error the size is -1
         const auto space = std::filesystem::space(dirs[i], ignored);
         out.total_bytes = static_cast<int64_t>(space.capacity);
+        if (!request.reversal.empty())
+            out.reversal.free_bytes =
+                static_cast<int64_t>(call.services.partitions.set_aside_free_bytes(i));
+        for (const auto& usage : usages)
+            if (usage.log_dir == i && usage.reversal)
+                out.reversal.replicas.push_back(*usage.reversal);
         for (auto& [topic, partitions] : by_dir[i])
             out.topics.push_back({topic, std::move(partitions)});
     }
@@ -84,17 +100,19 @@ DescribeLogDirsResponse log_dirs_response(const Call& call, const DescribeLogDir
 
 /// Collects the usages of all shards, then calls `done(Usages)` on the call's shard.
 template <class Done>
-void with_usages(const CallPtr& call, Done done) {
+void with_usages(const CallPtr& call, ReversalOffsets reversals, Done done) {
     struct State {
+        ReversalOffsets reversals;
         Done done;
         Usages usages;
         size_t pending;
     };
     auto& shards = call->services.shards;
-    auto state = std::make_shared<State>(State{std::move(done), {}, shards.count()});
+    auto state =
+        std::make_shared<State>(State{std::move(reversals), std::move(done), {}, shards.count()});
     for (size_t i = 0; i < shards.count(); ++i) {
         shards.at(i).post([call, state, &shard = shards.at(i)] {
-            auto usages = usages_of(call->services.partitions, shard);
+            auto usages = usages_of(call->services.partitions, shard, state->reversals);
             call->local.shard.post([state, usages = std::move(usages)] {
                 state->usages.insert(state->usages.end(), usages.begin(), usages.end());
                 if (--state->pending == 0) state->done(state->usages);
@@ -105,10 +123,13 @@ void with_usages(const CallPtr& call, Done done) {
 
 void describe_local_dirs(CallPtr call, DescribeLogDirsRequest request,
                          Reply<DescribeLogDirsResponse> reply) {
-    with_usages(call, [call, request = std::move(request),
-                       reply = std::move(reply)](const Usages& usages) mutable {
-        reply(log_dirs_response(*call, request, usages));
-    });
+    ReversalOffsets reversals;
+    for (const auto& row : request.reversal)
+        reversals[{row.topic_id, row.partition_index}] = row.offset;
+    with_usages(
+        call, std::move(reversals),
+        [call, request = std::move(request), reply = std::move(reply)](
+            const Usages& usages) mutable { reply(log_dirs_response(*call, request, usages)); });
 }
 
 }  // namespace

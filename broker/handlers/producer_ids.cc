@@ -13,6 +13,7 @@ void ProducerIds::next(io::Shard& on, Done done) {
 }
 
 void ProducerIds::serve() {
+    if (block_.first < range_start_) used_ = block_.size;
     while (!waiting_.empty() && used_ < block_.size) {
         auto [on, done] = std::move(waiting_.front());
         waiting_.pop_front();

@@ -30,6 +30,10 @@ class ProducerIds {
 
     /// `done` runs on `on`. From any shard.
     void next(io::Shard& on, Done done);
+    /// Discards blocks of earlier ranges than that of the metadata's next id. On the home shard.
+    void follow_range(int64_t next_id) {
+        range_start_ = next_id - next_id % controller::producer_id_range;
+    }
 
   private:
     void serve();
@@ -40,6 +44,7 @@ class ProducerIds {
     base::Function<int64_t()> epoch_;
     controller::ProducerIdBlock block_;
     int32_t used_ = 0;
+    int64_t range_start_ = 0;
     bool asking_ = false;
     std::deque<std::pair<io::Shard*, Done>> waiting_;
 };

@@ -4,34 +4,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/contains.h"
 #include "broker/link/client_settings.h"
 #include "config/view.h"
-#include "metadata/internal_topics.h"
+#include "link/copy_rules.h"
 
 namespace broker::linking {
 
 namespace {
-
-links::CopyRules copy_rules(const config::LinkSettings& link, const metadata::Topic& topic,
-                            const config::ConfigView& configs) {
-    links::CopyRules rules;
-    rules.source_topic_id = topic.copy->source_topic_id;
-    rules.compacted = base::contains(configs.topic_list(topic.name, "cleanup.policy"), "compact");
-    if (rules.compacted && !link.skip_missed_records)
-        rules.delete_retention_ms = configs.topic_int(topic.name, "delete.retention.ms");
-    rules.created_ms = topic.copy->created_ms;
-    if (metadata::is_registry_topic(topic)) {
-        rules.follow_start = false;  // the registry replays all of its topic
-        return rules;
-    }
-    rules.start_timestamp = link.start_timestamp;
-    rules.follow_start = link.follow_log_start;
-    // Kafka Streams deletes the records of such a topic within seconds of processing them.
-    rules.skip_missed =
-        link.skip_missed_records || (link.follow_log_start && topic.name.ends_with("-repartition"));
-    return rules;
-}
 
 void update_state(LedCopy& led, const metadata::Topic& topic) {
     const bool was_fetching = led.is_fetching();
@@ -104,7 +83,6 @@ void Copier::update_topic(const Link& link, Topic& topic) {
     const metadata::Topic& current = *topic.metadata;
     const Settings& settings = services_.settings;
     const config::ConfigView configs(*image_, settings.id, settings.static_configs);
-    const auto rules = copy_rules(link.settings, current, configs);
     std::map<base::PartitionIndex, std::shared_ptr<LedCopy>> before;
     for (const auto& led : std::exchange(topic.copies, {})) before[led->id.index] = led;
     for (const auto& partition : current.partitions) {
@@ -123,7 +101,7 @@ void Copier::update_topic(const Link& link, Topic& topic) {
                                                   .led_since = local_.shard.now()}));
         }
         LedCopy& led = *topic.copies.back();
-        led.copy.set_rules(rules);
+        led.copy.set_rules(links::copy_rules(link.settings, current, id.index, configs));
         update_state(led, current);
     }
     for (const auto& [index, led] : before) led->dropped = true;

@@ -7,6 +7,7 @@
 
 #include "broker/link/copier.h"
 #include "broker/membership/controller_link.h"
+#include "metadata/features.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::linking {
@@ -154,6 +155,9 @@ void Copier::add_event(const std::shared_ptr<LedCopy>& led, replication::Partiti
                  .offset = failure->offset,
                  .failure = failure->reason,
                  .message = failure->message};
+    } else if (led->is_fetching() && led->copy.has_unrecorded_start(LeaderLog(partition)) &&
+               metadata::safeguards_served(*image_)) {
+        event.kind = kafka::ReportCopiesRequest::Kind::began_empty;
     } else {
         return;
     }

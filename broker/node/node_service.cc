@@ -101,6 +101,7 @@ base::Status Node::Parts::join() {
         load_reporter->update(image);
         registry->set_image(image);
         partitions->limit_set_aside(set_aside_options(image, settings.id, settings.static_configs));
+        producer_ids->follow_range(image->next_producer_id());
         partitions->set_move_options(move_options(*image, settings));
         follower->take(image, delta);
         if (throttled.take(*image, *delta) && replicates_) streams.set_throttles(throttled.now());

@@ -17,6 +17,15 @@ replica::Copy::Mode copy_mode(base::CopyState state) {
     return state == base::CopyState::draining ? Mode::draining : Mode::copying;
 }
 
+std::map<int64_t, base::Offset> torn_transactions(const metadata::CopiedPartition& partition) {
+    std::map<int64_t, base::Offset> out;
+    for (const auto& t : partition.torn) out[t.producer_id] = t.first_offset;
+    // A full list may omit transactions that began later.
+    if (partition.torn.size() == metadata::CopiedPartition::max_aborted)
+        out[-1] = partition.torn.back().first_offset;
+    return out;
+}
+
 replica::Copy assigned_copy(const metadata::Image& image, const metadata::Topic& topic,
                             base::PartitionIndex index) {
     if (!topic.copy) return {};
@@ -27,7 +36,9 @@ replica::Copy assigned_copy(const metadata::Image& image, const metadata::Topic&
             .promotion_epoch = partition.promotion_epoch,
             .reversal_epoch = partition.reversal_epoch,
             .reversal_offset = partition.reversal_offset,
-            .follows_start = link && config::follows_log_start(link->options)};
+            .follows_start = link && metadata::follows_source_start(
+                                         topic, config::follows_log_start(link->options)),
+            .torn = torn_transactions(partition)};
 }
 
 }  // namespace

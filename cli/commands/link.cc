@@ -214,20 +214,26 @@ void CopyWait::attach(CLI::App& command) {
     limit_.attach(command);
 }
 
-base::Status CopyWait::finish(const LinkCommand& command) const {
+base::Status CopyWait::finish(const LinkCommand& command, const Json* extra) const {
     const Common& common = command.common;
+    const auto print = [&](const DescribedLink& link) {
+        if (extra == nullptr || common.format != Format::json) return print_link(common, link);
+        Json json = link_json(link);
+        json.update(*extra);
+        print_json(json);
+    };
     if (wait_ || (!no_wait_ && is_interactive())) {
         std::fflush(stdout);
         ASSIGN_OR_RETURN(const DescribedLink link,
                          wait_until_caught_up(common, limit_.end(common), command.name, {}));
-        print_link(common, link);
+        print(link);
         print_note(
             "the copies are read-only, and follow the source. To cut over: moldau link "
             "promote " +
             command.name);
     } else if (common.format == Format::json) {
         ASSIGN_OR_RETURN(const DescribedLink link, command.describe());
-        print_link(common, link);
+        print(link);
     } else {
         std::printf("To see its progress: moldau link status %s --wait\n", command.name.c_str());
     }
@@ -244,6 +250,7 @@ void add_link(CLI::App& app, Chosen& chosen) {
     options->wait.attach(*create);
     add_link_views(*parent, chosen);
     add_link_cut_over(*parent, chosen);
+    add_link_reverse(*parent, chosen);
     add_link_checks(*parent, chosen);
     add_link_changes(*parent, chosen);
 }

@@ -6,6 +6,7 @@
 #include "cli/links/link_flags.h"
 #include "cli/links/link_requests.h"
 #include "cli/terminal/command.h"
+#include "cli/terminal/output.h"
 
 // The parts that the files of `moldau link` share.
 namespace cli {
@@ -42,15 +43,19 @@ void add_link_flags(CLI::App& command, LinkFlags& to);
 class CopyWait {
   public:
     void attach(CLI::App& command);
-    /// Waits if it should, and prints the link.
-    base::Status finish(const LinkCommand&) const;
+    /// Waits if it should, and prints the link. As JSON, it includes the fields of `extra`.
+    base::Status finish(const LinkCommand&, const Json* extra = nullptr) const;
 
   private:
     bool wait_ = false, no_wait_ = false;
     WaitLimit limit_;
 };
 
-void add_link_cut_over(CLI::App& parent, Chosen& chosen);  // promote, failover and reverse
-void add_link_checks(CLI::App& parent, Chosen& chosen);    // check and verify
+/// Prompts on a terminal, and fails elsewhere.
+base::Status confirm_loss(const std::string& effect, const std::string& action);
+
+void add_link_cut_over(CLI::App& parent, Chosen& chosen);  // promote and failover
+void add_link_reverse(CLI::App& parent, Chosen& chosen);
+void add_link_checks(CLI::App& parent, Chosen& chosen);  // check and verify
 
 }  // namespace cli

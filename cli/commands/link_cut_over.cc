@@ -3,22 +3,13 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/link.h"
-#include "cli/links/link_reversal.h"
 #include "cli/links/link_view.h"
 #include "cli/links/link_wait.h"
 #include "cli/terminal/prompt.h"
-#include "io/shard.h"
-#include "link/sync_topics.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {
 namespace {
-
-/// Prompts on a terminal, and fails elsewhere.
-base::Status confirm_loss(const std::string& effect, const std::string& action) {
-    if (is_interactive()) return confirm(effect + " Continue?");
-    return base::invalid(action + " needs confirmation\n" + effect + "\nTo go ahead, add --yes.");
-}
 
 void print_cut_over(const Common& common, const DescribedLink& link, const char* done) {
     if (common.format == Format::json) return print_json(link_json(link));
@@ -73,97 +64,21 @@ struct LinkFailover : LinkCommand {
         ASSIGN_OR_RETURN(const DescribedLink link,
                          wait_until_writable(common, common.deadline(), name, topics));
         print_cut_over(common, link, "failed over");
+        if (const auto missing = kafka::missing_topics(link); !missing.empty() && topics.empty())
+            print_warning("topics of the source were not copied: " + missing);
+        if (const auto groups = cut_positions(link); !groups.empty())
+            print_warning("groups would skip records, so reset them with `moldau group seek`: " +
+                          groups);
         return base::ok();
-    }
-};
-
-struct LinkReverse : LinkCommand {
-    LinkFlags flags;
-    CopyWait wait;
-    bool yes = false;
-
-    base::Status run() const {
-        kafka::AlterLinkRequest request = request_for(LinkAction::reverse);
-        ASSIGN_OR_RETURN(request.options, link_options_of(flags, io::wall_clock()));
-        ASSIGN_OR_RETURN(const auto cuts, plan(request));
-        int64_t records = 0;
-        for (const ReversalCut& cut : cuts) records += cut.offsets.end - cut.offsets.start;
-        if (!yes)
-            RETURN_IF_ERROR(confirm_loss(
-                fmt::format("This cluster stops accepting writes to {}, and sets aside {} that "
-                            "the source never copied.",
-                            counted(std::ssize(request.reversals), "topic"),
-                            counted(records, "record")),
-                "a reversal"));
-        RETURN_IF_ERROR(send(request).status());
-        if (common.format == Format::table) print(request, cuts);
-        return wait.finish(*this);
-    }
-
-    /// Completes the request from the links of the other cluster.
-    base::Result<std::vector<ReversalCut>> plan(kafka::AlterLinkRequest& request) const {
-        ASSIGN_OR_RETURN(const auto settings, link_settings(request.options));
-        ASSIGN_OR_RETURN(KafkaClient here, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(KafkaClient source,
-                         connect_to_source(flags.source, flags.source_config, common.deadline()));
-        ASSIGN_OR_RETURN(const auto ours, metadata_of(here, {}));
-        ASSIGN_OR_RETURN(const auto theirs,
-                         query_source(source, common, [&] { return metadata_of(source, {}); }));
-        ASSIGN_OR_RETURN(const auto links,
-                         query_source(source, common, [&] { return list_links(source); }));
-        request.source_cluster_id = theirs.cluster_id.value_or("");
-        ASSIGN_OR_RETURN(request.reversals,
-                         find_reversals(links, ours.cluster_id.value_or(""), settings.topics));
-        std::set<std::string> names;
-        for (const auto& reversal : request.reversals) names.insert(reversal.name);
-        ASSIGN_OR_RETURN(const auto found, existing_topics(here, names));
-        RETURN_IF_ERROR(warn_of_other_topics(here, settings, names));
-        // The link copies a topic that was deleted here like any new one.
-        std::erase_if(request.reversals, [&](const auto& reversal) {
-            return std::ranges::count(found, reversal.name, &Topic::name) == 0;
-        });
-        ASSIGN_OR_RETURN(const auto partitions, select_partitions(found));
-        ASSIGN_OR_RETURN(const auto listing, list_all_offsets(here, {partitions}));
-        return reversal_cuts(request.reversals, listing);
-    }
-
-    /// Such as a topic that was created just before the failover, or deleted after it.
-    static base::Status warn_of_other_topics(KafkaClient& here,
-                                             const config::LinkSettings& settings,
-                                             const std::set<std::string>& reversed) {
-        ASSIGN_OR_RETURN(const auto all, here.retry([&] { return here.metadata(std::nullopt); }));
-        const auto copies = read_only_copies(here);
-        std::vector<std::string> others;
-        for (const Topic& topic : all.topics) {
-            const std::string name = topic.name.value_or("");
-            if (links::is_selected(topic, settings) && !reversed.contains(name) &&
-                !copies.contains(name))
-                others.push_back(name);
-        }
-        constexpr size_t max_names = 10;
-        if (!others.empty())
-            print_warning("the source has no copy of these topics, so they stay writable here: " +
-                          abridged(others, max_names));
-        return base::ok();
-    }
-
-    static void print(const kafka::AlterLinkRequest& request,
-                      const std::vector<ReversalCut>& cuts) {
-        std::printf("reversed %s: this cluster now copies the source\n",
-                    counted(std::ssize(request.reversals), "topic").c_str());
-        if (cuts.empty()) return;
-        Table table({"TOPIC", "P", "SET ASIDE FROM", "OFFSETS"});
-        for (const ReversalCut& cut : cuts)
-            table.add({cut.partition.first, std::to_string(cut.partition.second),
-                       std::to_string(cut.offsets.start),
-                       std::to_string(cut.offsets.end - cut.offsets.start)});
-        table.print();
-        print_note("records written since this count are set aside too");
-        print_note("to read them, run on a broker's machine: moldau partition set-aside list");
     }
 };
 
 }  // namespace
+
+base::Status confirm_loss(const std::string& effect, const std::string& action) {
+    if (is_interactive()) return confirm(effect + " Continue?");
+    return base::invalid(action + " needs confirmation\n" + effect + "\nTo go ahead, add --yes.");
+}
 
 void add_link_cut_over(CLI::App& parent, Chosen& chosen) {
     auto [promote, promote_options] = add_link_command<LinkPromote>(
@@ -179,15 +94,6 @@ void add_link_cut_over(CLI::App& parent, Chosen& chosen) {
         parent, chosen, "failover", "Make the copies writable at once, as the source is gone");
     failover_options->add_topic_option(*failover);
     failover->add_flag("-y,--yes", failover_options->yes, "Accept the loss without a prompt");
-
-    auto [reverse, reverse_options] = add_link_command<LinkReverse>(
-        parent, chosen, "reverse",
-        "Turn a former source into the copy of the cluster that took over");
-    add_source_options(*reverse, reverse_options->flags)->required();
-    add_link_flags(*reverse, reverse_options->flags);
-    reverse_options->wait.attach(*reverse);
-    reverse->add_flag("-y,--yes", reverse_options->yes,
-                      "Set aside the records that were not copied, without a prompt");
 }
 
 }  // namespace cli

@@ -7,6 +7,7 @@
 #include "config/broker_options.h"
 #include "config/topic_options.h"
 #include "controller/decisions/names.h"
+#include "spdlog/fmt/fmt.h"
 
 namespace cli {
 namespace {
@@ -19,6 +20,7 @@ class LinkChecker {
     LinkCheck run(const std::optional<TargetSurvey>& target) {
         estimate(target ? target->brokers : 1);
         check_topics();
+        check_selection();
         check_topic_options();
         check_groups();
         check_broker_options();
@@ -68,6 +70,22 @@ class LinkChecker {
                 static_cast<int64_t>(1000 * static_cast<double>(bytes) / static_cast<double>(rate));
     }
 
+    void check_selection() {
+        add_for(source_.unlisted_topics, blocker,
+                "these topics don't exist at the source, or are hidden from this user",
+                "Correct --topic, or grant Read and DescribeConfigs on them.");
+        add_for(source_.reserved_topics, note, "a pattern does not select names that begin with __",
+                "To copy one, name it in full: --topic '*' --topic NAME");
+        if (settings_.start_timestamp != config::LinkSettings::earliest &&
+            settings_.skip_missed_records)
+            add_for(topics_where(
+                        [](const auto& topic) { return topic.delete_retention_ms.has_value(); }),
+                    warning,
+                    "with skip.missed.records, --from also leaves out the older keys of these "
+                    "compacted topics",
+                    "To copy them whole, don't set that option.");
+    }
+
     void check_topics() {
         if (source_.topics.empty())
             add(warning, "no topic of the source matches, or this user can see none",
@@ -81,7 +99,13 @@ class LinkChecker {
                         ". The user needs Read and DescribeConfigs on each topic.");
         add_for(topics_where([](const auto& topic) { return topic.old_format; }), blocker,
                 "these topics have records in message format 0 or 1, which can't be copied",
-                "Begin after them with --from, or wait until retention has deleted them.");
+                "Begin after them with --from, or wait until retention has deleted them. A "
+                "compacted topic then also needs skip.missed.records=true, and loses those keys.");
+        add_for(
+            topics_where([](const auto& topic) { return topic.hanging_transaction; }), warning,
+            "these topics have an open transaction with records older than 15 minutes, which would "
+            "block `promote`",
+            "If it hangs, abort it at the source: kafka-transactions.sh find-hanging, then abort.");
         // The estimate is rough, and a restart must not stop the copy either.
         constexpr int64_t min_margin_ms = 600'000;
         const int64_t safe_ms = std::max(min_margin_ms, 2 * out_.duration_ms.value_or(0));
@@ -154,6 +178,45 @@ class LinkChecker {
                 "To keep them: moldau user import --help");
     }
 
+    /// A link copies these only if the topic sets them, and applications notice a change.
+    void check_inherited_options(const TargetSurvey& target) {
+        struct Inherited {
+            const char* topic_option;
+            const char* broker_option;
+            const char* before_kafka_3_6 = "";
+        };
+        constexpr const char* difference = "message.timestamp.difference.max.ms";
+        for (const Inherited& option : std::initializer_list<Inherited>{
+                 {"message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms",
+                  difference},
+                 {"message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms",
+                  difference},
+                 {"max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"},
+                 {"compression.type", "compression.type"}}) {
+            const auto ours =
+                std::ranges::find(target.broker_options, option.broker_option, &Config::name);
+            if (ours == target.broker_options.end()) continue;
+            std::map<std::string, Names> by_value;
+            for (const SourceSurvey::Topic& topic : source_.topics) {
+                if (std::ranges::count(topic.options, option.topic_option, &Config::name) > 0)
+                    continue;
+                auto theirs =
+                    std::ranges::find(topic.inherited, option.topic_option, &Config::name);
+                if (theirs == topic.inherited.end())
+                    theirs =
+                        std::ranges::find(topic.inherited, option.before_kafka_3_6, &Config::name);
+                if (theirs != topic.inherited.end() && theirs->value != ours->value)
+                    by_value[theirs->value].push_back(topic.name);
+            }
+            for (const auto& [value, topics] : by_value)
+                add_for(topics, warning,
+                        fmt::format("{} would change from the source's default {} to {} for",
+                                    option.topic_option, value, ours->value),
+                        fmt::format("To keep it, set {}={} on the brokers here.",
+                                    option.broker_option, value));
+        }
+    }
+
     void check_target(const TargetSurvey& target) {
         if (target.cluster_id == source_.cluster_id) {
             add(blocker, "the source is this cluster itself",
@@ -180,6 +243,12 @@ class LinkChecker {
                 "Delete them here, or leave these out: --exclude-topic NAME");
         const int64_t replicas = settings_.replication_factor > 0 ? settings_.replication_factor
                                                                   : target.replication_factor;
+        add_for(topics_where([replicas](const auto& topic) { return topic.replicas > replicas; }),
+                warning,
+                "the copies of these topics would have only " + counted(replicas, "replica") +
+                    ", fewer than at the source",
+                "Use --set replication.factor=N, or raise default.replication.factor here.");
+        check_inherited_options(target);
         const int64_t needed = out_.bytes.value_or(0) * replicas;
         if (target.free_bytes && needed > *target.free_bytes)
             add(blocker,

@@ -3,6 +3,28 @@
 #include <algorithm>
 
 namespace cli {
+namespace {
+
+/// Why the source's topic can't be copied again from the cut-over on; null if it can.
+const char* undo_obstacle(const DescribedCopy& topic, const std::string& our_cluster,
+                          const kafka::MetadataResponse& source,
+                          const std::vector<DescribedLink>& source_links) {
+    const auto origin = std::ranges::find_if(
+        source.topics, [&](const Topic& row) { return row.name == topic.name; });
+    if (origin == source.topics.end() ||
+        (!topic.source_topic_id.is_zero() && origin->topic_id != topic.source_topic_id))
+        return "the source no longer has the topic that was copied";
+    if (origin->partitions.size() < topic.partitions.size())
+        return "it has more partitions than the source's";
+    for (const DescribedLink& link : source_links)
+        for (const DescribedCopy& theirs : link.topics)
+            if (link.source_cluster_id == our_cluster && theirs.name == topic.name &&
+                theirs.state != base::CopyState::writable)
+                return "the source now copies it from this cluster";
+    return nullptr;
+}
+
+}  // namespace
 
 base::Result<Reversals> find_reversals(const std::vector<DescribedLink>& links,
                                        const std::string& our_cluster,
@@ -17,8 +39,11 @@ base::Result<Reversals> find_reversals(const std::vector<DescribedLink>& links,
             reversal.name = topic.name;
             reversal.topic_id = topic.source_topic_id;
             reversal.source_topic_id = topic.topic_id;
-            for (const DescribedCopyPartition& p : topic.partitions)
+            for (const DescribedCopyPartition& p : topic.partitions) {
                 reversal.copied_ends.push_back(p.copied_end);
+                for (const kafka::OpenTransaction& t : p.aborted)
+                    reversal.torn.push_back({p.index, t.producer_id, t.first_offset});
+            }
         }
     if (!out.empty()) return out;
     return with_exit_code(
@@ -26,23 +51,37 @@ base::Result<Reversals> find_reversals(const std::vector<DescribedLink>& links,
         base::precondition(
             "the source has no matching topic that it copied from this cluster and then made "
             "writable\nWith -b, name the cluster that is to become the copy; with --source, the "
-            "one "
-            "that was promoted or failed over. Its link must still exist."));
+            "one that was promoted or failed over. Its link must still exist. To follow the "
+            "source again after a drill, add --undo-failover."));
 }
 
-std::vector<ReversalCut> reversal_cuts(const Reversals& reversals, const OffsetListing& here) {
-    std::vector<ReversalCut> out;
-    for (const auto& reversal : reversals)
-        for (auto at = here.resolved.lower_bound({reversal.name, 0});
-             at != here.resolved.end() && at->first.first == reversal.name; ++at) {
-            const auto index = static_cast<size_t>(at->first.second);
-            const base::Offset shared_end =
-                index < reversal.copied_ends.size() ? reversal.copied_ends[index] : 0;
-            const OffsetRange cut{std::max(shared_end, at->second.range.start),
-                                  at->second.range.end};
-            if (cut.start < cut.end) out.push_back({at->first, cut});
-        }
-    return out;
+base::Result<Reversals> find_cut_overs(const DescribedLink& link, const std::string& our_cluster,
+                                       const kafka::MetadataResponse& source,
+                                       const std::vector<DescribedLink>& source_links,
+                                       const config::NameFilter& topics) {
+    Reversals out;
+    for (const DescribedCopy& topic : link.topics) {
+        if (topic.state != base::CopyState::writable || !topics.matches(topic.name)) continue;
+        if (const char* const why = undo_obstacle(topic, our_cluster, source, source_links))
+            return with_exit_code(
+                Exit::unmet,
+                base::precondition("can't undo the failover of " + topic.name + ": " + why +
+                                   "\nTo leave it out: --exclude-topic " + topic.name));
+        out.push_back({.name = topic.name,
+                       .topic_id = topic.topic_id,
+                       .source_topic_id = topic.source_topic_id,
+                       .copied_ends = {},
+                       .undoes_cut_over = true});
+        for (const DescribedCopyPartition& p : topic.partitions)
+            out.back().copied_ends.push_back(p.copied_end);
+    }
+    if (!out.empty()) return out;
+    return with_exit_code(
+        Exit::unmet,
+        base::precondition(
+            "link " + link.name +
+            " has no matching topic that is writable here\nTo see its topics: moldau link status " +
+            link.name));
 }
 
 }  // namespace cli

@@ -14,11 +14,11 @@ using Reversals = std::vector<kafka::AlterLinkRequest::Reversal>;
 base::Result<Reversals> find_reversals(const std::vector<DescribedLink>& links,
                                        const std::string& our_cluster, const config::NameFilter&);
 
-struct ReversalCut {
-    TopicPartition partition;
-    OffsetRange offsets;
-};
-/// The offsets here that the other cluster never copied.
-std::vector<ReversalCut> reversal_cuts(const Reversals&, const OffsetListing& here);
+/// The writable topics of this cluster's `link`, which return to the ends of their cut-over. Fails
+/// if there are none, or if the source can't continue one. `source_links`: empty for Kafka.
+base::Result<Reversals> find_cut_overs(const DescribedLink& link, const std::string& our_cluster,
+                                       const kafka::MetadataResponse& source,
+                                       const std::vector<DescribedLink>& source_links,
+                                       const config::NameFilter&);
 
 }  // namespace cli

@@ -4,12 +4,16 @@
 #include <iterator>
 #include <thread>
 
+#include "base/contains.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/groups.h"
+#include "cli/links/link_view.h"
 #include "cli/links/log_cursor.h"
 #include "cli/links/rights_verify.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
+#include "link/sync_positions.h"
+#include "link/sync_rights.h"
 #include "link/sync_topics.h"
 #include "spdlog/fmt/fmt.h"
 
@@ -61,9 +65,16 @@ class LinkVerifier {
             const std::string name = topic.name.value_or("");
             source_partitions_[name] = std::ssize(topic.partitions);
             if (options_.whole_link && links::is_selected(topic, settings_) &&
+                !base::contains(link_.deleted_topics, name) &&
                 std::ranges::count(link_.topics, name, &DescribedCopy::name) == 0)
                 out_.differences.push_back(name + ": the source has it, and the link does not");
         }
+        for (const std::string& name : links::unlisted_topics(metadata, settings_))
+            if (options_.whole_link && !base::contains(link_.deleted_topics, name) &&
+                std::ranges::count(link_.topics, name, &DescribedCopy::name) == 0)
+                differ(name,
+                       "the link names it, but the source has no such topic, or hides it from this "
+                       "user");
         for (const DescribedCopy& topic : link_.topics) {
             progress_.tell("comparing topics",
                            static_cast<int>(100 * out_.topics.size() / link_.topics.size()));
@@ -74,10 +85,15 @@ class LinkVerifier {
         }
         progress_.tell("comparing groups", std::nullopt);
         if (settings_.sync_groups) RETURN_IF_ERROR(compare_groups());
+        if (const auto groups = cut_positions(link_);
+            !groups.empty() && link_.state != base::LinkState::finished)
+            differ(links::cut_positions_note, groups);
         // After the cut-over, this cluster's rights are its own.
         if (options_.whole_link && link_.state != base::LinkState::finished) {
             progress_.tell("comparing ACLs and quotas", std::nullopt);
-            if (settings_.sync_acls) verify_rights("ACLs", read_all_acls);
+            if (settings_.sync_acls)
+                verify_rights("ACLs",
+                              [this](KafkaClient& client) { return followed_acls(client); });
             if (settings_.sync_quotas) verify_rights("quotas", read_all_quotas);
         }
         return std::move(out_);
@@ -128,10 +144,12 @@ class LinkVerifier {
                          at_source([&] { return options_of(source_, topic.name); }));
         const bool has_synced_options =
             !cut_over && settings_.sync_topic_configs && topic.name != settings_.schemas_topic;
+        const bool follows_start =
+            settings_.follow_log_start.value_or(topic.partitions.front().reversal_offset < 0);
         for (const auto& [name, value] : theirs)
             // Without follow.log.start, the copy may keep a longer retention.
             if (has_synced_options && ours[name] != value &&
-                (settings_.follow_log_start || !name.starts_with("retention.")))
+                (follows_start || !name.starts_with("retention.")))
                 differ(topic.name,
                        fmt::format("{} is {} at the source, and {} here", name, value, ours[name]));
         const bool compacted =
@@ -153,6 +171,11 @@ class LinkVerifier {
             copies_[partition] = {copied, original.start, topic.state};
             is_reversed_ = is_reversed_ || p.reversal_offset >= 0;
             compare_ranges(topic, p, original, copied);
+            if (theirs["cleanup.policy"] == "compact" && copied.start > original.start)
+                differ(
+                    partition_text(partition),
+                    fmt::format("the copy lacks the keys that were last written before offset {}",
+                                copied.start));
             RETURN_IF_ERROR(compare_records(
                 partition,
                 {std::max(original.start, copied.start), std::min(original.end, copied.end)},
@@ -173,11 +196,40 @@ class LinkVerifier {
                                      copied.end, original.end - 1));
         else if (kafka::has_failed(p) && !base::is_cut_over(topic.state))
             differ(name, "copying has stopped: " + p.failure_message);
+        else if (topic.state == base::CopyState::paused && copied.end < original.end)
+            differ(name,
+                   "it is paused, and " + counted(original.end - copied.end, "record") + " behind");
         else out_.topics.back().behind += original.end - std::max(copied.end, original.start);
         if (copied.start > original.start)
             out_.notes.push_back(
                 fmt::format("{}: the source starts at offset {}, and the copy at {}", name,
                             original.start, copied.start));
+    }
+
+    base::Status compare_range(const TopicPartition& partition, OffsetRange range, bool compacted,
+                               LogComparison& result) {
+        const int32_t max_bytes = options_.all_records ? 8 << 20 : 256 << 10;
+        const auto from_source = [&](base::Offset from) {
+            return at_source([&] { return fetch_batches(source_, partition, from, max_bytes); });
+        };
+        const auto from_copy = [&](base::Offset from) {
+            return at_copy([&] { return fetch_batches(copy_, partition, from, max_bytes); });
+        };
+        LogCursor theirs(from_source, range), ours(from_copy, range);
+        if (!compacted || !options_.all_records)
+            return compare_logs(theirs, ours, compacted, result);
+        LastValues values(base::is_cut_over(copies_.at(partition).state));
+        RETURN_IF_ERROR(compare_logs(theirs, ours, compacted, result, &values));
+        if (!result.difference.empty()) return base::ok();
+        // Up to the current end, as either side may have been compacted during the comparison.
+        OffsetQuery query;
+        query.partitions.insert(partition);
+        ASSIGN_OR_RETURN(const auto now,
+                         at_source([&] { return list_all_offsets(source_, query); }));
+        LogCursor rest(from_source, {range.end, now.resolved.at(partition).range.end});
+        RETURN_IF_ERROR(values.add_rest(rest));
+        result.difference = values.difference();
+        return base::ok();
     }
 
     base::Status compare_records(const TopicPartition& partition, OffsetRange common,
@@ -186,22 +238,9 @@ class LinkVerifier {
         if (!options_.all_records && common.end - common.start > 2 * verified_sample)
             ranges = {{common.start, common.start + verified_sample},
                       {common.end - verified_sample, common.end}};
-        const int32_t max_bytes = options_.all_records ? 8 << 20 : 256 << 10;
         LogComparison result;
         for (const OffsetRange range : ranges) {
-            LogCursor theirs(
-                [&](base::Offset from) {
-                    return at_source(
-                        [&] { return fetch_batches(source_, partition, from, max_bytes); });
-                },
-                range);
-            LogCursor ours(
-                [&](base::Offset from) {
-                    return at_copy(
-                        [&] { return fetch_batches(copy_, partition, from, max_bytes); });
-                },
-                range);
-            const base::Status compared = compare_logs(theirs, ours, compacted, result);
+            const base::Status compared = compare_range(partition, range, compacted, result);
             if (absl::IsDataLoss(compared)) result.difference = base::message(compared);
             else if (absl::IsOutOfRange(compared))  // retention has overtaken the comparison
                 out_.notes.push_back(base::message(compared) + "; the rest was not compared");
@@ -211,6 +250,16 @@ class LinkVerifier {
         out_.topics.back().compacted += result.compacted;
         if (!result.difference.empty()) differ(partition_text(partition), result.difference);
         return base::ok();
+    }
+
+    base::Result<ClusterAcls> followed_acls(KafkaClient& client) const {
+        links::MovedTopics topics{link_.deleted_topics, {}};
+        for (const DescribedCopy& topic : link_.topics)
+            (base::is_cut_over(topic.state) ? topics.moved : topics.copied).push_back(topic.name);
+        ASSIGN_OR_RETURN(ClusterAcls acls, read_all_acls(client));
+        if (acls)
+            std::erase_if(*acls, [&](const rights::Acl& acl) { return topics.detaches(acl); });
+        return acls;
     }
 
     template <class Read>

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/cluster/partition_leaders.h"
+#include "link/sync_positions.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {
@@ -102,7 +103,7 @@ Table copy_partitions_table(const DescribedLink& link) {
 Table link_syncs_table(const DescribedLink& link) {
     Table out({"SYNC", "COUNT", "LAST SUCCESS"});
     for (const kafka::SyncProgress& sync : link.sync)
-        if (sync.part != "promotion")
+        if (sync.part != "promotion" && sync.part != kafka::new_topics_sync)
             out.add({sync.part, std::to_string(sync.count),
                      sync.age_ms < 0 ? "never" : lag_text(sync.age_ms) + " ago"});
     return out;
@@ -113,7 +114,11 @@ std::vector<std::string> link_warnings(const DescribedLink& link, const CopyTota
     if (link.state == base::LinkState::finished) return out;
     if (!totals.error.empty()) out.push_back("fetching is retried: " + totals.error);
     for (const kafka::SyncProgress& sync : link.sync)
-        if (!sync.error.empty()) out.push_back(sync.part + ": " + sync.error);
+        if (!sync.error.empty() &&
+            (sync.part != "topics" || sync.error != kafka::missing_topics(link)))
+            out.push_back(sync.part + ": " + sync.error);
+    for (const std::string& topic : link.deleted_topics)
+        out.push_back(topic + ": it was cut over and then deleted here, and is not copied again");
     if (!link.drain_error.empty()) out.push_back("the last promotion ended: " + link.drain_error);
     for (const DescribedCopy& topic : link.topics) {
         if (base::is_cut_over(topic.state)) continue;
@@ -186,7 +191,8 @@ Json link_json(const DescribedLink& link, bool with_topics) {
              {"bytes_per_second", totals.bytes_per_second},
              {"promote_error", link_string(link.drain_error)},
              {"options", std::move(options)},
-             {"syncs", std::move(syncs)}};
+             {"syncs", std::move(syncs)},
+             {"deleted_topics", link.deleted_topics}};
     if (!with_topics) return out;
     for (const DescribedCopy& topic : link.topics) topics.push_back(copy_json(topic));
     out["topics"] = std::move(topics);
@@ -254,6 +260,8 @@ std::string failover_loss_text(const DescribedLink& link) {
     std::string out = unknown > 0 ? "The lag of " + counted(unknown, "partition") + " is unknown"
                                   : "The copy lags by " + lag_text(max_ms);
     if (records > 0) out += ", and it lacks at least " + counted(records, "record");
+    if (const auto missing = kafka::missing_topics(link); !missing.empty())
+        out += ". Topics of the source have no copy: " + displayable(missing);
     return out + ". Whatever it lacks now will never be copied.";
 }
 
@@ -272,6 +280,15 @@ std::vector<std::string> cut_over_losses(const DescribedLink& link) {
                     name, open.producer_id, open.first_offset));
         }
     return out;
+}
+
+std::string cut_positions(const DescribedLink& link) {
+    const auto sync = std::ranges::find(link.sync, "groups", &kafka::SyncProgress::part);
+    const std::string prefix = std::string(links::cut_positions_note) + ": ";
+    const size_t at = sync == link.sync.end() ? std::string::npos : sync->error.find(prefix);
+    if (at == std::string::npos) return "";
+    const std::string rest = sync->error.substr(at + prefix.size());
+    return rest.substr(0, rest.find("; "));
 }
 
 }  // namespace cli

@@ -28,4 +28,7 @@ std::string failover_loss_text(const DescribedLink&);
 /// After a cut-over: the offsets that were not copied, and the transactions that were aborted.
 std::vector<std::string> cut_over_losses(const DescribedLink&);
 
+/// The groups whose offsets still point into records that a reversal has cut; empty: none.
+std::string cut_positions(const DescribedLink&);
+
 }  // namespace cli

@@ -75,6 +75,11 @@ base::Result<Left> CatchUpWatch::observe(const DescribedLink& link,
         for (const auto& p : topic.partitions)
             if (!base::is_cut_over(topic.state) && !has_reached_target(topic.name, p, elapsed))
                 done = false;
+    if (const std::string missing = kafka::missing_topics(link); done && !missing.empty()) {
+        if (elapsed < contact_timeout) return Left{"retrying: " + displayable(missing)};
+        return base::precondition("topics of the source have no copy: " + missing +
+                                  "\nThe other topics have caught up.");
+    }
     return done ? Left{} : Left{copying_text(link, totals), copied_percent(link)};
 }
 

@@ -8,8 +8,10 @@
 #include "cli/links/link_view.h"
 #include "cli/links/link_wait.h"
 #include "cli/links/log_cursor.h"
+#include "cli/links/reversal_plan.h"
 #include "cli/links/rights_verify.h"
 #include "kafka/records/builder.h"
+#include "link/sync_positions.h"
 
 namespace cli {
 namespace {
@@ -104,10 +106,48 @@ TEST(LinkReversal, ConcernsOnlyWritableCopiesOfThisCluster) {
     link.topics[0].partitions[0].copied_end = 5;
     EXPECT_FALSE(find_reversals({link}, "another", all).ok());
     const OffsetListing here{.resolved = {{{"orders", 0}, {.range = {0, 8}}}}};
-    const auto cuts = reversal_cuts(find_reversals({link}, "source", all).value(), here);
+    link.topics[0].partitions[0].aborted = {{7, 2}};
+    const auto cuts =
+        reversed_partitions(find_reversals({link}, "source", all).value(), here, here);
     ASSERT_EQ(cuts.size(), 1U);
-    EXPECT_EQ(cuts[0].offsets.start, 5);
-    EXPECT_EQ(cuts[0].offsets.end, 8);
+    EXPECT_EQ(cuts[0].cut, 5);
+    EXPECT_EQ(cuts[0].lost(), 3);
+    EXPECT_EQ(cuts[0].query.offset, 2);
+}
+
+TEST(LinkReversal, IsUndoneOnlyWhileTheSourceHasTheWritableOriginal) {
+    DescribedLink link = link_at(5, 5);
+    link.topics[0].state = base::CopyState::writable;
+    kafka::MetadataResponse source;
+    const auto undoes = [&](const std::vector<DescribedLink>& theirs) {
+        return find_cut_overs(link, "source", source, theirs, settings_for({}).topics).ok();
+    };
+    EXPECT_FALSE(undoes({}));
+    source.topics.emplace_back().name = "orders";
+    source.topics[0].partitions.resize(1);
+    EXPECT_TRUE(undoes({}));
+    EXPECT_FALSE(undoes({link_at(5, 5)}));
+    link.topics[0].source_topic_id = {1, 2};
+    EXPECT_FALSE(undoes({}));
+}
+
+TEST(ReversalPlan, DeletesHistoryOnlyIfTheCommandRequestsIt) {
+    ReversedPartition p{.name = {"ledger", 0}, .cut = 100, .here = {0, 110}, .source = {90, 120}};
+    EXPECT_EQ(plan_reversal({p}, {}, {}).blockers.size(), 1U) << "an older release would delete it";
+    EXPECT_EQ(plan_reversal({p}, {}, {false, true}).kept_history, 90);
+    p.replicas.emplace_back();
+    EXPECT_EQ(plan_reversal({p}, {}, {}).kept_history, 90);
+    EXPECT_EQ(plan_reversal({p}, {}, {true, false}).blockers.size(), 1U);
+    EXPECT_EQ(plan_reversal({p}, {}, {true, true}).deleted_history, 90);
+    p.replicas[0].compacted = true;
+    EXPECT_EQ(plan_reversal({p}, {}, {false, true}).blockers.size(), 1U);
+}
+
+TEST(ReversalPlan, NeedsRoomForAllReplicasOfALogDirectory) {
+    ReversalLogDir dir{0, "/data", {.free_bytes = 100, .replicas = {{.bytes = 60}, {.bytes = 40}}}};
+    EXPECT_TRUE(plan_reversal({}, {dir}, {}).blockers.empty());
+    --dir.status.free_bytes;
+    EXPECT_EQ(plan_reversal({}, {dir}, {}).blockers.size(), 1U);
 }
 
 using Log = std::map<base::Offset, std::string>;
@@ -230,6 +270,71 @@ TEST(LinkVerify, OnlyRightsThatThisClusterLacksAreDifferences) {
                                         "quota c: it is 3 at the source, and missing here"}));
     EXPECT_EQ(compare_rights(theirs, ours).only_here,
               std::vector<std::string>{"quota d: only this cluster has it"});
+}
+
+TEST(LinkView, ATopicWithoutACopyIsNamed) {
+    DescribedLink link = link_at(5, 5);
+    link.sync.push_back({.part = kafka::new_topics_sync, .error = "it exists here: payments"});
+    EXPECT_EQ(link_json(link)["condition"], "incomplete");
+    EXPECT_NE(failover_loss_text(link).find("payments"), std::string::npos);
+    EXPECT_NE(CatchUpWatch().observe(link, 1s)->what, "");
+    EXPECT_FALSE(CatchUpWatch().observe(link, CatchUpWatch::contact_timeout).ok());
+}
+
+TEST(LinkView, FindsTheGroupsWithPositionsInCutRecords) {
+    links::Notes notes;
+    notes.add("before", "a");
+    notes.add(links::cut_positions_note, "billing");
+    notes.add("after", "b");
+    EXPECT_EQ(cut_positions({.sync = {{.part = "groups", .error = notes.text()}}}), "billing");
+    EXPECT_EQ(cut_positions(link_at(5, 5)), "");
+}
+
+TEST(LastValues, AValueOnOneSideNeedsALaterCommittedRecordOfItsKey) {
+    using Kind = RecordDigest::Kind;
+    using Side = LastValues::Side;
+    LastValues values(false);
+    values.add({.offset = 0, .key_hash = 1}, Side::copy);
+    values.add({.offset = 1, .kind = Kind::tombstone, .key_hash = 2}, Side::copy);
+    values.add({.offset = 2, .key_hash = 1, .transaction = 7}, Side::both);
+    values.add({.offset = 3, .key_hash = 3, .transaction = 7}, Side::source);
+    values.add({.offset = 4, .kind = Kind::abort, .transaction = 7}, Side::both);
+    EXPECT_EQ(values.difference(),
+              "the last value differs for 1 key: only the copy has the one at offset 0");
+    values.add({.offset = 5, .key_hash = 1, .transaction = 7}, Side::copy);
+    values.add({.offset = 6, .key_hash = 1}, Side::both);
+    values.add({.offset = 7, .kind = Kind::commit, .transaction = 7}, Side::both);
+    EXPECT_EQ(values.difference(), "");
+}
+
+TEST(LastValues, TheSourcesLaterRecordsExplainAValueThatItHasCompacted) {
+    LogCursor theirs = cursor_over({}, kafka::Codec::none);
+    LogCursor ours = cursor_over({{0, "a"}}, kafka::Codec::none);
+    LogComparison out;
+    LastValues values(false);
+    ASSERT_TRUE(compare_logs(theirs, ours, true, out, &values).ok());
+    EXPECT_NE(values.difference(), "");
+    LogCursor rest = cursor_over({{5, "b"}}, kafka::Codec::none);
+    ASSERT_TRUE(values.add_rest(rest).ok());
+    EXPECT_EQ(values.difference(), "");
+}
+
+TEST(LinkCheck, NamesWhatWouldChangeOrStayBehind) {
+    const SourceSurvey source{
+        .cluster_id = "source",
+        .topics = {{.name = "hanging", .hanging_transaction = true},
+                   {.name = "replicated", .replicas = 3},
+                   {.name = "forecasts",
+                    .inherited = {{.name = "message.timestamp.difference.max.ms", .value = "99"}}}},
+        .broker_options = std::vector<Config>(),
+        .unlisted_topics = {"hidden"},
+        .reserved_topics = {"__heartbeat"}};
+    const TargetSurvey target{
+        .broker_options = {{.name = "log.message.timestamp.after.max.ms", .value = "5"}}};
+    std::string named;
+    for (const auto& finding : check_link(source, target, settings_for({})).findings)
+        named += finding.text.substr(finding.text.rfind(' '));
+    EXPECT_EQ(named, " hidden hanging replicated forecasts __heartbeat");
 }
 
 }  // namespace

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "absl/hash/hash.h"
+#include "cli/terminal/output.h"
 #include "kafka/messages/fetch.h"
 #include "kafka/records/compression.h"
+#include "kafka/records/markers.h"
 #include "kafka/records/records.h"
 
 namespace cli {
@@ -19,6 +21,18 @@ size_t record_hash(const kafka::BatchView& batch, const kafka::Record& record) {
                               record.timestamp, field(record.key), field(record.value));
     for (const kafka::RecordHeader& header : record.headers)
         out = absl::HashOf(out, header.key, field(header.value));
+    return out;
+}
+
+RecordDigest digest_of(const kafka::BatchView& batch, const kafka::Record& record) {
+    using enum RecordDigest::Kind;
+    RecordDigest out{.offset = record.offset,
+                     .hash = record_hash(batch, record),
+                     .kind = record.key && record.value ? value : tombstone,
+                     .key_hash = absl::HashOf(base::as_text(record.key.value_or(base::View()))),
+                     .transaction = batch.transactional() ? batch.producer_id().value : -1};
+    if (const auto marker = kafka::parse_marker(batch))
+        out.kind = marker->committed ? commit : abort;
     return out;
 }
 
@@ -89,14 +103,59 @@ base::Status LogCursor::read_batch() {
         while (reader.next())
             if (const kafka::Record& record = reader.record();
                 record.offset >= unread_.start && record.offset < unread_.end)
-                digests_.push_back({record.offset, record_hash(*batch, record)});
+                digests_.push_back(digest_of(*batch, record));
         if (!reader.ok()) return corrupt("is invalid: " + std::string(reader.error()));
     }
     unread_.start = batch->next_offset();
     return base::ok();
 }
 
-base::Status compare_logs(LogCursor& source, LogCursor& copy, bool compacted, LogComparison& out) {
+void LastValues::add(const RecordDigest& record, Side side) {
+    if (record.kind == RecordDigest::Kind::commit || record.kind == RecordDigest::Kind::abort) {
+        const auto ended = open_.extract(record.transaction);
+        if (ended.empty() || record.kind == RecordDigest::Kind::abort) return;
+        for (const auto& [committed, its_side] : ended.mapped()) apply(committed, its_side);
+        return;
+    }
+    if (record.transaction >= 0) open_[record.transaction].emplace_back(record, side);
+    else apply(record, side);
+}
+
+void LastValues::apply(const RecordDigest& record, Side side) {
+    const bool matches =
+        record.kind != RecordDigest::Kind::value || (cut_over_ && side == Side::source);
+    Value& last = last_[record.key_hash];
+    if (last.offset <= record.offset) last = {record.offset, matches ? Side::both : side};
+    // Only an open transaction can still bring an earlier record of the key.
+    if (last.side == Side::both && record.transaction < 0 && open_.empty())
+        last_.erase(record.key_hash);
+}
+
+base::Status LastValues::add_rest(LogCursor& source) {
+    if (difference().empty()) return base::ok();
+    for (;; source.pop()) {
+        ASSIGN_OR_RETURN(const auto record, source.peek());
+        if (!record) return base::ok();
+        add(*record, Side::both);
+    }
+}
+
+std::string LastValues::difference() const {
+    int64_t keys = 0;
+    Value first{.offset = INT64_MAX};
+    for (const auto& [key, value] : last_) {
+        if (value.side == Side::both) continue;
+        ++keys;
+        if (value.offset < first.offset) first = value;
+    }
+    if (keys == 0) return "";
+    return "the last value differs for " + counted(keys, "key") + ": only the " +
+           (first.side == Side::copy ? "copy" : "source") + " has the one at offset " +
+           std::to_string(first.offset);
+}
+
+base::Status compare_logs(LogCursor& source, LogCursor& copy, bool compacted, LogComparison& out,
+                          LastValues* last_values) {
     constexpr RecordDigest at_end{.offset = INT64_MAX};
     while (out.difference.empty()) {
         ASSIGN_OR_RETURN(const auto next_of_source, source.peek());
@@ -107,6 +166,11 @@ base::Status compare_logs(LogCursor& source, LogCursor& copy, bool compacted, Lo
         if (offset == at_end.offset) break;
         if (theirs.offset == offset) source.pop();
         if (ours.offset == offset) copy.pop();
+        if (last_values != nullptr) {
+            using Side = LastValues::Side;
+            if (theirs.offset != offset) last_values->add(ours, Side::copy);
+            else last_values->add(theirs, ours.offset == offset ? Side::both : Side::source);
+        }
         if (theirs.offset == ours.offset && theirs.hash == ours.hash) ++out.equal;
         else if (theirs.offset == ours.offset)
             out.difference = "the records at offset " + std::to_string(offset) + " differ";

@@ -3,7 +3,9 @@
 #include <deque>
 #include <optional>
 #include <string>
+#include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "base/bytes.h"
 #include "base/function.h"
@@ -22,6 +24,9 @@ base::Result<base::Bytes> fetch_batches(KafkaClient&, const TopicPartition&, bas
 struct RecordDigest {
     base::Offset offset = 0;
     size_t hash = 0;
+    enum class Kind : uint8_t { value, tombstone, commit, abort } kind = Kind::value;
+    size_t key_hash = 0;
+    int64_t transaction = -1;  // the producer's id, if it is transactional
 };
 
 /// Reads the records and markers in a range of a partition, including aborted ones.
@@ -47,13 +52,42 @@ class LogCursor {
     std::deque<RecordDigest> digests_;  // of one batch
 };
 
+/// Finds keys of a compacted partition whose last value only one side has. Compaction removes a
+/// value only if it is aborted, or if a later record has its key.
+class LastValues {
+  public:
+    enum class Side : uint8_t { both, source, copy };
+
+    /// After a cut-over, the copy's own records may have replaced the source's values.
+    explicit LastValues(bool cut_over) : cut_over_(cut_over) {}
+
+    /// In the order of offsets.
+    void add(const RecordDigest&, Side);
+    /// Reads the source's records beyond the compared range, which may explain a difference.
+    base::Status add_rest(LogCursor& source);
+    /// Empty if there is none.
+    std::string difference() const;
+
+  private:
+    struct Value {
+        base::Offset offset = 0;
+        Side side = Side::both;
+    };
+    void apply(const RecordDigest&, Side);
+
+    const bool cut_over_;
+    std::unordered_map<size_t, Value> last_;                                        // by key
+    std::unordered_map<int64_t, std::vector<std::pair<RecordDigest, Side>>> open_;  // by producer
+};
+
 struct LogComparison {
     int64_t equal = 0;
     int64_t compacted = 0;   // records that only one side still has
     std::string difference;  // the first one; empty: none
 };
 /// Compares until the first difference. In a `compacted` topic, each side is cleaned at its own
-/// pace, so a record on one side only is no difference.
-base::Status compare_logs(LogCursor& source, LogCursor& copy, bool compacted, LogComparison&);
+/// pace, so a record on one side only is no difference. `last_values` receives all records.
+base::Status compare_logs(LogCursor& source, LogCursor& copy, bool compacted, LogComparison&,
+                          LastValues* last_values = nullptr);
 
 }  // namespace cli

@@ -9,8 +9,11 @@
 #include "cli/partitions/disks.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
+#include "io/shard.h"
 #include "kafka/records/batch.h"
+#include "link/copy_rules.h"
 #include "link/sync_topics.h"
+#include "metadata/internal_topics.h"
 
 namespace cli {
 namespace {
@@ -55,7 +58,12 @@ class SourceSurveyor {
             const Topic& topic = metadata.topics[i];
             progress.tell("inspecting topics", static_cast<int>(100 * i / metadata.topics.size()));
             if (links::is_selected(topic, settings_)) out_.topics.push_back(inspect(topic));
+            else if (const auto name = topic.name.value_or("");
+                     !topic.is_internal && metadata::topic_policy(name).clients_may_manage &&
+                     settings_.topics.matches(name))
+                out_.reserved_topics.push_back(name);
         }
+        out_.unlisted_topics = links::unlisted_topics(metadata, settings_);
         std::ranges::sort(out_.topics, {}, &SourceSurvey::Topic::name);
         ASSIGN_OR_RETURN(out_.groups, query([&] { return list_groups(source_); }));
         std::erase_if(out_.groups, [&](const ListedGroup& group) {
@@ -85,13 +93,10 @@ class SourceSurveyor {
 
     SourceSurvey::Topic inspect(const Topic& topic) {
         SourceSurvey::Topic out{.name = topic.name.value_or(""),
-                                .partitions = std::ssize(topic.partitions),
-                                .bytes = 0};
+                                .partitions = std::ssize(topic.partitions)};
         source_.set_deadline(common_.deadline());
-        for (const auto& p : topic.partitions) {
-            const auto size = disks_.size(p.leader_id, out.name, p.partition_index);
-            out.bytes = size && out.bytes ? std::optional(*out.bytes + *size) : std::nullopt;
-        }
+        for (const auto& p : topic.partitions)
+            out.replicas = std::max(out.replicas, std::ssize(p.replica_nodes));
         const base::Status read = source_.retry([&] { return read_topic(topic, out); });
         if (!read.ok()) out.error = without_remedy(read);
         return out;
@@ -102,27 +107,68 @@ class SourceSurveyor {
         ASSIGN_OR_RETURN(out.options, describe_configs(*broker, ConfigOf::topic, {out.name},
                                                        std::nullopt, source_.deadline()));
         out.delete_retention_ms = delete_retention_of(out.options);
+        out.inherited = out.options;
+        std::erase_if(out.inherited, [](const Config& option) { return option.source == "topic"; });
         std::erase_if(out.options, [](const Config& option) { return option.source != "topic"; });
         ASSIGN_OR_RETURN(const auto partitions, select_partitions({topic}));
-        ASSIGN_OR_RETURN(const auto listing, list_available_offsets(source_, {partitions}));
+        OffsetQuery query{partitions, {first_position(out)}};
+        ASSIGN_OR_RETURN(const auto listing, list_available_offsets(source_, query));
         if (!listing.errors.empty()) return base::precondition(errors_text(listing.errors));
         out.records = 0;
-        for (const auto& [partition, found] : listing.resolved) {
-            const int64_t records = found.range.end - found.range.start;
-            out.records += records;
-            if (records > longest_range_.end - longest_range_.start) {
-                longest_ = partition;
-                longest_range_ = found.range;
-            }
-            // The first fetch also shows whether the user may read the topic.
-            if (records == 0 && partition.second > 0) continue;
-            const auto oldest = fetch_batches(source_, partition, found.range.start, 1);
-            if (absl::IsOutOfRange(oldest.status())) continue;
-            RETURN_IF_ERROR(oldest.status());
-            const int8_t format = kafka::peek_batch(*oldest).magic;
-            out.old_format = out.old_format || format == 0 || format == 1;
-        }
+        out.bytes = 0;
+        for (const auto& p : topic.partitions)
+            RETURN_IF_ERROR(
+                read_partition({out.name, p.partition_index}, p.leader_id, listing, out));
+        query.positions.clear();
+        query.read_committed = true;
+        ASSIGN_OR_RETURN(const auto stable, list_available_offsets(source_, query));
+        out.hanging_transaction = std::ranges::any_of(stable.resolved, [this](const auto& row) {
+            return has_hanging_transaction(row.first, row.second);
+        });
         return base::ok();
+    }
+
+    Position first_position(const SourceSurvey::Topic& topic) const {
+        const int64_t start =
+            links::start_timestamp_of(settings_, topic.delete_retention_ms.has_value());
+        if (start == config::LinkSettings::earliest) return {Position::Kind::beginning};
+        return {Position::Kind::time,
+                start == config::LinkSettings::latest ? io::wall_clock() : start};
+    }
+
+    base::Status read_partition(const TopicPartition& partition, int32_t leader,
+                                const OffsetListing& listing, SourceSurvey::Topic& out) {
+        const ResolvedOffsets& found = listing.resolved.at(partition);
+        const OffsetRange copied{found.offsets.front(), found.range.end};
+        const int64_t records = copied.end - copied.start;
+        out.records += records;
+        auto size = disks_.size(leader, partition.first, partition.second);
+        if (size && copied.start > found.range.start)
+            size = *size / (found.range.end - found.range.start) * records;
+        out.bytes = size && out.bytes ? std::optional(*out.bytes + *size) : std::nullopt;
+        if (records > longest_range_.end - longest_range_.start) {
+            longest_ = partition;
+            longest_range_ = copied;
+        }
+        // The first fetch also shows whether the user may read the topic.
+        if (records == 0 && partition.second > 0) return base::ok();
+        const auto oldest = fetch_batches(source_, partition, copied.start, 1);
+        if (absl::IsOutOfRange(oldest.status())) return base::ok();
+        RETURN_IF_ERROR(oldest.status());
+        const int8_t format = kafka::peek_batch(*oldest).magic;
+        out.old_format = out.old_format || format == 0 || format == 1;
+        return base::ok();
+    }
+
+    bool has_hanging_transaction(const TopicPartition& partition, const ResolvedOffsets& stable) {
+        constexpr int64_t default_transaction_max_timeout_ms = 900'000;
+        if (stable.range.end >= stable.high_watermark) return false;
+        const auto fetched = fetch_batches(source_, partition, stable.range.end, 1);
+        if (!fetched.ok()) return false;
+        base::View batches = *fetched;
+        const auto first = kafka::take_batch(batches);
+        return first &&
+               first->max_timestamp() < io::wall_clock() - default_transaction_max_timeout_ms;
     }
 
     /// Reads the longest partition for a moment. Too few bytes would only measure the latency.
@@ -172,8 +218,8 @@ base::Result<TargetSurvey> survey_target(KafkaClient& client) {
     TargetSurvey out{.cluster_id = metadata.cluster_id.value_or(""),
                      .brokers = std::ssize(metadata.brokers)};
     for (const Topic& topic : metadata.topics) out.topics.insert(topic.name.value_or(""));
-    ASSIGN_OR_RETURN(const auto options, options_of_a_broker(client, metadata));
-    for (const Config& option : options) {
+    ASSIGN_OR_RETURN(out.broker_options, options_of_a_broker(client, metadata));
+    for (const Config& option : out.broker_options) {
         int64_t number = 0;
         if (option.name == "default.replication.factor" && absl::SimpleAtoi(option.value, &number))
             out.replication_factor = number;

@@ -16,12 +16,15 @@ struct SourceSurvey {
     struct Topic {
         std::string name;
         int64_t partitions = 0;
-        int64_t records = 0;                           // offsets
-        std::optional<int64_t> bytes{};                // on the leaders
-        std::vector<Config> options{};                 // those that are set for the topic itself
-        std::string error{};                           // why a link can't read it
-        bool old_format = false;                       // its oldest batch has message format 0 or 1
+        int64_t records = 0;             // offsets
+        std::optional<int64_t> bytes{};  // on the leaders
+        std::vector<Config> options{};   // those that are set for the topic itself
+        std::string error{};             // why a link can't read it
+        bool old_format = false;         // its first copied batch has message format 0 or 1
         std::optional<int64_t> delete_retention_ms{};  // if it is compacted
+        int64_t replicas = 0;
+        std::vector<Config> inherited{};   // the options that it has from the brokers
+        bool hanging_transaction = false;  // open for longer than Kafka allows by default
     };
 
     std::string cluster_id;
@@ -31,7 +34,9 @@ struct SourceSurvey {
     std::vector<std::string> hidden_groups;  // patterns that the user may not describe
     std::optional<std::vector<Config>> broker_options;  // of one broker, without defaults
     std::optional<int64_t> acls, scram_users;
-    std::optional<int64_t> bytes_per_second;  // of a short read by this process
+    std::optional<int64_t> bytes_per_second;     // of a short read by this process
+    std::vector<std::string> unlisted_topics{};  // named in full, and absent or hidden
+    std::vector<std::string> reserved_topics{};  // match a pattern, but begin with "__"
 };
 
 struct TargetSurvey {
@@ -41,6 +46,7 @@ struct TargetSurvey {
     int64_t replication_factor = 1;  // the default
     bool has_authorizer = false;
     std::optional<int64_t> free_bytes;
+    std::vector<Config> broker_options{};
 };
 
 /// The timeout of `common` limits each step. Shows its progress.

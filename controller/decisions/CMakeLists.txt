@@ -1,7 +1,7 @@
 moldau_library(decisions
     SOURCES
         acls.cc brokers.cc client_quotas.cc configs.cc controller.cc elections.cc elections_request.cc features.cc
-        liveness.cc log_reports.cc mutation_quotas.cc names.cc partitions.cc placement.cc
+        link_deletions.cc liveness.cc log_reports.cc mutation_quotas.cc names.cc partitions.cc placement.cc
         reassignments.cc rebalance.cc registry_topic.cc scram_users.cc security.cc tokens.cc topics.cc
     # election_mutants_test links a mutated copy instead.
     APART log_election.cc

@@ -7,6 +7,7 @@
 #include "base/utf8.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/links.h"
+#include "metadata/features.h"
 #include "metadata/link_records.h"
 
 namespace controller {
@@ -28,6 +29,7 @@ void apply_event(base::CopyState state, const CopyEvent& event, metadata::Copied
     using Kind = kafka::ReportCopiesRequest::Kind;
     if (event.kind == Kind::failed && base::is_fetching(state) && !p.failed())
         p.failure = {event.failure, event.offset, stored_message(event.message)};
+    if (event.kind == Kind::began_empty && base::is_fetching(state)) p.began_empty = true;
     if (event.kind == Kind::stopped && state == base::CopyState::stopping && p.copied_end < 0) {
         p.copied_end = event.offset;
         p.source_end = event.source_end;
@@ -39,6 +41,7 @@ void apply_event(base::CopyState state, const CopyEvent& event, metadata::Copied
 
 kafka::ErrorCode check_event(const CopyEvent& event) {
     using Kind = kafka::ReportCopiesRequest::Kind;
+    if (event.kind == Kind::began_empty) return kafka::ErrorCode::none;
     if (event.kind == Kind::stopped)
         return event.offset >= 0 ? kafka::ErrorCode::none : kafka::ErrorCode::invalid_request;
     if (event.kind != Kind::failed ||
@@ -101,6 +104,9 @@ Decision<kafka::ReportCopiesResponse> report_copies(const State& state,
             return {{}, {code}};
         const auto topic = state.image.topic(event.topic_id);
         if (!topic || !is_current(*topic, broker, event)) continue;
+        if (event.kind == kafka::ReportCopiesRequest::Kind::began_empty &&
+            !metadata::safeguards_served(state.image))
+            continue;
         const auto& recorded = metadata::copied_partition(*topic, event.partition_index);
         metadata::CopiedPartition next = recorded;
         apply_event(topic->copy->state, event, next);

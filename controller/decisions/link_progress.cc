@@ -71,6 +71,7 @@ kafka::DescribeLinksResponse::Link LinkProgress::describe_link(const metadata::I
         .since_ms = link.since_ms,
         .drain_error = link.drain.error,
         .supervisor = metadata::supervisor_of(image, link).value};
+    out.deleted_topics.assign(link.deleted_topics.begin(), link.deleted_topics.end());
     for (const auto& [name, value] : link.options)
         out.options.push_back(
             {name, config::is_link_secret(name) ? std::nullopt : std::optional(value)});

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "config/link_options.h"
+#include "config/view.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/copies.h"
@@ -12,6 +13,7 @@
 #include "controller/decisions/security.h"
 #include "controller/decisions/topics.h"
 #include "metadata/delta.h"
+#include "metadata/features.h"
 #include "metadata/internal_topics.h"
 #include "metadata/link_records.h"
 #include "security/rights/acls.h"
@@ -47,6 +49,7 @@ class LinkSync {
         if (request_.promotion != kafka::SyncLinkRequest::Promotion::failed) stop_drained();
         for (const auto& transition : request_.transitions) abandon(transition);
         next_stage();
+        record_start_applied();
         end_promotion();
         return std::move(decision_);
     }
@@ -56,6 +59,8 @@ class LinkSync {
     std::optional<kafka::CreateTopicsRequest::CreatableTopic> creation_of(
         const SyncedTopic&, const config::LinkSettings&);
     void update_copies();
+    void record_raised_delete_retention(const std::string& name);
+    void record_start_applied();
     bool may_update(const metadata::Topic&, const SyncedTopic&);
     std::vector<kafka::ConfigValue> accepted_configs(const SyncedTopic&);
     void sync_acls();
@@ -67,6 +72,11 @@ class LinkSync {
     void end_promotion();
 
     State state() const { return {*image_, base_.static_configs, base_.self}; }
+    /// Copy::first_later_partition for partitions that are created now, from `index` on.
+    std::optional<base::PartitionIndex> later_partitions(size_t index) const {
+        if (!link_.start_applied || !metadata::safeguards_served(*image_)) return std::nullopt;
+        return static_cast<base::PartitionIndex>(index);
+    }
     void add(v1::Record record) { decision_.records.push_back(std::move(record)); }
     void add(Records records) { std::ranges::move(records, std::back_inserter(decision_.records)); }
     /// Makes the records so far visible in `image_`.
@@ -137,7 +147,7 @@ void LinkSync::create_copies(std::span<const base::TopicId> ids) {
     kafka::CreateTopicsRequest creations;
     std::map<std::string, base::TopicId> source_ids;
     for (const SyncedTopic& topic : request_.topics) {
-        if (image_->topic(topic.name)) continue;
+        if (image_->topic(topic.name) || link_.deleted_topics.contains(topic.name)) continue;
         if (auto creation = creation_of(topic, *settings))
             creations.topics.push_back(*std::move(creation));
         source_ids[topic.name] = topic.source_topic_id;
@@ -155,7 +165,8 @@ void LinkSync::create_copies(std::span<const base::TopicId> ids) {
                                .state = promoting ? CopyState::draining : CopyState::copying,
                                .since_ms = now_,
                                .drain = {.timeout_ms = promoting ? link_.drain.timeout_ms : 0},
-                               .created_ms = now_}));
+                               .created_ms = now_,
+                               .first_later_partition = later_partitions(0)}));
     next_stage();
 }
 
@@ -193,15 +204,43 @@ void LinkSync::update_copies() {
     add(std::move(altered.records));
     for (const auto& row : altered.response.responses) succeeded("options", row.resource_name, row);
     next_stage();
+    for (const auto& resource : configs.resources)
+        record_raised_delete_retention(resource.resource_name);
+    next_stage();
     if (growth.topics.empty()) return;
     auto grown = create_partitions(state(), growth, image_->partition_count(), true);
     add(std::move(grown.records));
     for (const auto& row : grown.response.results) {
         if (!succeeded("topics", row.name, row)) continue;
         const auto topic = image_->topic(row.name);
-        add(metadata::copy_record(topic->id, in_state(*topic->copy, topic->copy->state, now_)));
+        metadata::Copy copy = in_state(*topic->copy, topic->copy->state, now_);
+        if (!copy.first_later_partition)
+            copy.first_later_partition = later_partitions(topic->partitions.size());
+        add(metadata::copy_record(topic->id, copy));
     }
     next_stage();
+}
+
+/// A longer retention does not bring back the tombstones that the source has removed.
+void LinkSync::record_raised_delete_retention(const std::string& name) {
+    const auto retention_ms = [&](const metadata::Image& image) {
+        return config::ConfigView(image, base_.self, base_.static_configs)
+            .topic_int(name, "delete.retention.ms");
+    };
+    const int64_t before = retention_ms(base_.image);
+    if (retention_ms(*image_) <= before || !metadata::safeguards_served(*image_)) return;
+    const auto topic = image_->topic(name);
+    metadata::Copy copy = in_state(*topic->copy, topic->copy->state, now_);
+    copy.tombstones_since_ms = std::max(copy.tombstones_since_ms, now_ - before);
+    add(metadata::copy_record(topic->id, copy));
+}
+
+void LinkSync::record_start_applied() {
+    if (!request_.start_applied || link_.start_applied || !metadata::safeguards_served(*image_))
+        return;
+    metadata::Link link = link_;
+    link.start_applied = true;
+    add(metadata::link_record(link));
 }
 
 void LinkSync::sync_acls() {

@@ -8,6 +8,7 @@
 #include "config/value_mistakes.h"
 #include "controller/decisions/copies.h"
 #include "controller/decisions/names.h"
+#include "controller/decisions/producer_ids.h"
 #include "controller/decisions/security.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
@@ -52,6 +53,13 @@ std::optional<Error> redirection_error(const config::Configs& before,
     return std::nullopt;
 }
 
+/// From 1 to 2^20 - 1, so that producer ids stay exact in JSON. FNV-1a: it must never change.
+int64_t producer_id_slot(std::string_view cluster_id) {
+    uint64_t hash = 0xcbf29ce484222325;
+    for (const char c : cluster_id) hash = (hash ^ static_cast<uint8_t>(c)) * 0x100000001b3;
+    return static_cast<int64_t>(1 + hash % ((1U << 20) - 1));
+}
+
 /// Decides one AlterLink request. Each step returns the error that rejects all of it.
 class LinkChange {
   public:
@@ -60,7 +68,7 @@ class LinkChange {
         : image_(image), request_(request), now_(now), old_(image.link(request.name)) {}
 
     std::optional<Error> decide(const base::Uuid& id);
-    Decision<kafka::AlterLinkResponse> take() { return std::move(decision_); }
+    Decision<kafka::AlterLinkResponse> take();
 
   private:
     std::optional<Error> create(const base::Uuid& id);
@@ -108,6 +116,14 @@ std::optional<Error> LinkChange::decide(const base::Uuid& id) {
     return Error{ErrorCode::unsupported_version, "this action needs a newer version of Moldau"};
 }
 
+Decision<kafka::AlterLinkResponse> LinkChange::take() {
+    // With every change, as an older release may have created the link.
+    const int64_t first = first_linked_producer_id(image_.cluster_id(), link_.source_cluster_id);
+    if (image_.next_producer_id() < first)
+        decision_.records.push_back(metadata::producer_ids_record(first, metadata::kNoBroker, -1));
+    return std::move(decision_);
+}
+
 std::optional<Error> LinkChange::create(const base::Uuid& id) {
     if (old_) return Error{ErrorCode::duplicate_resource, "link " + link_.name + " already exists"};
     if (refused_name(request_.name))
@@ -137,13 +153,19 @@ std::optional<Error> LinkChange::set_options() {
         start->second = std::to_string(now_);
     if (old_ && link_.options == old_->options && link_.state == old_->state) return std::nullopt;
     ++link_.epoch;
+    const auto selects = [](const kafka::ConfigValue& option) {
+        return option.name == "start" || option.name.starts_with("topics.");
+    };
+    if (std::ranges::any_of(request_.options, selects)) link_.start_applied = false;
     write_link();
-    if (!old_ ||
-        config::follows_log_start(old_->options) == config::follows_log_start(link_.options))
-        return std::nullopt;
+    if (!old_) return std::nullopt;
+    const auto before = config::follows_log_start(old_->options);
+    const auto after = config::follows_log_start(link_.options);
     // Replicas learn of it through a change of their topic.
     for (const auto& topic : metadata::topics_of(image_, link_))
-        if (metadata::is_read_only_copy(*topic))
+        if (metadata::is_read_only_copy(*topic) &&
+            metadata::follows_source_start(*topic, before) !=
+                metadata::follows_source_start(*topic, after))
             decision_.records.push_back(
                 metadata::copy_record(topic->id, in_state(*topic->copy, topic->copy->state, now_)));
     return std::nullopt;
@@ -166,6 +188,7 @@ std::optional<Error> LinkChange::reverse(const base::Uuid& id) {
                          "; choose another name"};
     if (link_.state == LinkState::paused || link_.state == LinkState::promoting)
         return link_state_error();
+    if (link_.state == LinkState::finished) link_.deleted_topics.clear();
     if (link_.state == LinkState::finished) link_ = in_state(link_, LinkState::active, now_);
     if (auto error = old_ ? set_options() : create(id)) return error;
     std::set<std::string_view> seen;
@@ -187,7 +210,8 @@ std::optional<std::string> why_irreversible(const metadata::Topic& topic,
     for (const auto& p : topic.partitions)
         if (std::max<int64_t>(reversal.copied_ends[static_cast<size_t>(p->index)], 0) <
             metadata::copied_partition(topic, p->index).copied_end)
-            return "it was cut over after the source's; run reverse on the other cluster";
+            return "its last cut-over was to this cluster. If that was a drill, and the source has "
+                   "stayed in use, add --undo-failover";
     return std::nullopt;
 }
 
@@ -202,16 +226,26 @@ std::optional<Error> LinkChange::reverse_topic(const kafka::AlterLinkRequest::Re
     if (const auto why = why_irreversible(*topic, reversal))
         return not_in_this_state("can't reverse topic " + topic->name + ": " + *why +
                                  " (to leave it out: --exclude-topic)");
+    if (!reversal.torn.empty() && !metadata::safeguards_served(image_))
+        return needs_level("Reversals of torn transactions", metadata::kLevelWithSafeguards);
+    const bool resumes = reversal.undoes_cut_over && topic->copy;
     write(*topic, {.link = link_.name,
                    .link_id = link_.id,
                    .source_topic_id = reversal.source_topic_id,
                    .epoch = topic->copy ? topic->copy->epoch + 1 : 0,
-                   .since_ms = now_});
+                   .since_ms = now_,
+                   .created_ms = resumes ? topic->copy->created_ms : 0});
     for (const auto& p : topic->partitions) {
         // The source has added a partition without an end after its cut-over: nothing is shared.
         const auto end = std::max<int64_t>(reversal.copied_ends[static_cast<size_t>(p->index)], 0);
-        decision_.records.push_back(metadata::copied_partition_record(
-            topic->id, p->index, {.reversal_epoch = p->leader_epoch + 1, .reversal_offset = end}));
+        metadata::CopiedPartition reversed{.reversal_epoch = p->leader_epoch + 1,
+                                           .reversal_offset = end};
+        for (const auto& t : reversal.torn)
+            if (t.partition_index == p->index &&
+                reversed.torn.size() < metadata::CopiedPartition::max_aborted)
+                reversed.torn.push_back({t.producer_id, t.first_offset});
+        decision_.records.push_back(
+            metadata::copied_partition_record(topic->id, p->index, reversed));
         decision_.records.push_back(next_leader_epoch_record(*topic, *p));
     }
     return std::nullopt;
@@ -241,6 +275,11 @@ std::optional<Error> LinkChange::change_states() {
         return std::nullopt;
     }
     for (const auto& name : std::set(request_.topics->begin(), request_.topics->end())) {
+        if (request_.action == LinkAction::resume && link_.deleted_topics.erase(name) > 0) {
+            write_link();
+            decision_.response.topics.push_back(name);
+            continue;
+        }
         const auto topic = image_.topic(name);
         if (!topic || !metadata::belongs_to(*topic, link_))
             return Error{ErrorCode::unknown_topic_or_partition,
@@ -277,9 +316,13 @@ void LinkChange::resume(const metadata::Topic& topic) {
     metadata::Copy copy = in_state(*topic.copy, CopyState::copying, now_);
     copy.drain = {};
     write(topic, copy);
+    const auto settings = config::parse_link_options(link_.options);
+    const bool accepts_loss = settings.ok() && settings->skip_missed_records;
     for (const auto& p : topic.partitions) {
         metadata::CopiedPartition retried = metadata::copied_partition(topic, p->index);
         if (!retried.failed()) continue;
+        // No change at the source brings them back, but one can hide that they are missing.
+        if (retried.failure.reason == base::CopyFailure::records_missed && !accepts_loss) continue;
         retried.failure = {};
         decision_.records.push_back(metadata::copied_partition_record(topic.id, p->index, retried));
     }
@@ -309,6 +352,12 @@ void LinkChange::write(const metadata::Topic& topic, const metadata::Copy& copy)
 
 Error no_such_link(std::string_view name) {
     return {ErrorCode::resource_not_found, "there is no link " + stored_message(name)};
+}
+
+int64_t first_linked_producer_id(std::string_view cluster_id, std::string_view source) {
+    const int64_t slot = producer_id_slot(cluster_id);
+    const bool yields = slot == producer_id_slot(source) && cluster_id > source;
+    return (2 * slot + (yields ? 1 : 0)) * producer_id_range;
 }
 
 kafka::Outcome<config::Configs> link_options_after(const metadata::Link* link,

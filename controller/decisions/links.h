@@ -22,6 +22,11 @@ inline constexpr size_t max_links = 100;
 
 kafka::Error no_such_link(std::string_view name);
 
+/// The start of a cluster's range of producer ids once it links to `source`. Producers keep their
+/// ids when they move between the two, and two producers with one id lose records as duplicates.
+/// It differs from the source's own, and from the range at 0 that Kafka and other clusters use.
+int64_t first_linked_producer_id(std::string_view cluster_id, std::string_view source);
+
 /// `id`: a fresh id, in case a link is created.
 Decision<kafka::AlterLinkResponse> alter_link(const State&, const kafka::AlterLinkRequest&,
                                               const base::Uuid& id, base::TimestampMs now);

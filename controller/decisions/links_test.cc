@@ -5,6 +5,7 @@
 
 #include "controller/decisions/features.h"
 #include "controller/decisions/link_progress.h"
+#include "controller/decisions/producer_ids.h"
 #include "controller/decisions/security.h"
 #include "controller/decisions/testing.h"
 #include "controller/decisions/topics.h"
@@ -23,7 +24,7 @@ class LinksTest : public testing::Test {
     static constexpr base::TopicId source_topic{9, 9};
 
     LinksTest() {
-        set_level(metadata::kLevelWithLinks);
+        set_level(metadata::kLevelWithSafeguards);
         CHECK(alter(creation("old")).error_code == Code::none);
     }
 
@@ -330,6 +331,123 @@ TEST_F(LinksTest, ImportedScramKeysAreStoredAsTheyAre) {
         (*cluster_.image()->scram_users().find("ann"))->credentials.at(identity::Hash::sha256),
         (identity::ScramCredential{std::string(8, 's'), std::string(32, 'a'), std::string(32, 'b'),
                                    4096}));
+}
+
+TEST_F(LinksTest, ALinkMovesTheClusterToProducerIdsOfItsOwn) {
+    const int64_t first = first_linked_producer_id(cluster_.image()->cluster_id(), "source");
+    EXPECT_EQ(cluster_.image()->next_producer_id(), first);
+    cluster_.replay({metadata::producer_ids_record(first + 1000, metadata::kNoBroker, -1)});
+    act(Action::failover);
+    EXPECT_EQ(cluster_.image()->next_producer_id(), first + 1000);
+}
+
+TEST(LinkedProducerIds, DifferEvenIfTheClusterIdsHashAlike) {
+    std::map<int64_t, std::string> clusters;
+    for (int i = 0;; ++i) {
+        const std::string id = "cluster-" + std::to_string(i);
+        const int64_t first = first_linked_producer_id(id, "kafka");
+        ASSERT_GE(first, producer_id_range);
+        ASSERT_LE(first + producer_id_range, int64_t{1} << 53);
+        const auto [other, is_new] = clusters.emplace(first, id);
+        if (is_new) continue;
+        EXPECT_EQ(std::abs(first_linked_producer_id(id, other->second) -
+                           first_linked_producer_id(other->second, id)),
+                  producer_id_range);
+        break;
+    }
+}
+
+TEST_F(LinksTest, AReversalStoresTornTransactionsAndKeepsTheHistory) {
+    cluster_.commit(create_topics(cluster_.state(), {.topics = {{"orders", 2, 1, {}, {}}}},
+                                  cluster_.next_ids(1), 0));
+    auto request = creation("back");
+    request.action = Action::reverse;
+    request.reversals = {{"orders", orders().id, source_topic, {5, 5}, {{1, 7, 3}}}};
+    set_level(metadata::kLevelWithLinks);
+    EXPECT_EQ(alter(request).error_code, Code::unsupported_version);
+    set_level(metadata::kLevelWithSafeguards);
+    ASSERT_EQ(alter(request).error_code, Code::none);
+    const auto topic = through_a_snapshot(*cluster_.image())->topic("orders");
+    EXPECT_TRUE(metadata::copied_partition(*topic, 0).torn.empty());
+    EXPECT_THAT(metadata::copied_partition(*topic, 1).torn,
+                testing::ElementsAre(metadata::CopiedPartition::Transaction{7, 3}));
+    EXPECT_FALSE(metadata::follows_source_start(*topic, std::nullopt));
+}
+
+TEST_F(LinksTest, AFailoverIsUndoneAtItsOwnEnd) {
+    copy("orders", 1);
+    act(Action::failover);
+    report(0, {.kind = Kind::stopped, .offset = 7});
+    auto request = creation("old");
+    request.action = Action::reverse;
+    request.reversals = {{"orders", orders().id, source_topic, {5}}};
+    EXPECT_THAT(*alter(request).error_message, testing::HasSubstr("--undo-failover"));
+    request.reversals = {{"orders", orders().id, source_topic, {7}, {}, true}};
+    ASSERT_EQ(alter(request).error_code, Code::none);
+    EXPECT_TRUE(metadata::follows_source_start(orders(), std::nullopt));
+}
+
+TEST_F(LinksTest, MissedRecordsStopAPartitionUntilTheLossIsAccepted) {
+    copy("orders", 1);
+    report(0, {.offset = 7, .failure = base::CopyFailure::records_missed});
+    act(Action::resume);
+    EXPECT_TRUE(metadata::copied_partition(orders(), 0).failed());
+    alter({.name = "old", .action = Action::alter, .options = {{"skip.missed.records", "true"}}});
+    act(Action::resume);
+    EXPECT_FALSE(metadata::copied_partition(orders(), 0).failed());
+}
+
+TEST_F(LinksTest, RemembersThatTombstonesHadAShorterRetention) {
+    copy("orders", 1, {{"delete.retention.ms", "300"}});
+    copy("orders", 1, {{"delete.retention.ms", "100"}});
+    EXPECT_EQ(orders().copy->tombstones_since_ms, 0);
+    for (const char* raised : {"500", "900"}) copy("orders", 1, {{"delete.retention.ms", raised}});
+    EXPECT_EQ(through_a_snapshot(*cluster_.image())->topic("orders")->copy->tombstones_since_ms,
+              900);
+}
+
+TEST_F(LinksTest, AnEmptyStartIsStoredOnlyAtItsLevel) {
+    copy("orders", 1);
+    for (const int16_t level : {metadata::kLevelWithLinks, metadata::kLevelWithSafeguards}) {
+        set_level(level);
+        report(0, {.kind = Kind::began_empty});
+        const auto topic = through_a_snapshot(*cluster_.image())->topic("orders");
+        EXPECT_EQ(metadata::copied_partition(*topic, 0).began_empty,
+                  level == metadata::kLevelWithSafeguards);
+    }
+}
+
+TEST_F(LinksTest, ATopicThatWasCutOverStaysDeletedUntilItIsResumed) {
+    const std::vector<std::string> topics{"orders"};
+    copy("orders", 1);
+    alter({.name = "old", .action = Action::failover, .topics = topics});
+    report(0, {.kind = Kind::stopped, .offset = 0});
+    ASSERT_EQ(delete_orders(), Code::none);
+    EXPECT_THAT(through_a_snapshot(*cluster_.image())->link("old")->deleted_topics,
+                testing::ElementsAre("orders"));
+    act(Action::resume);
+    copy("orders", 1);
+    EXPECT_EQ(cluster_.image()->topic("orders"), nullptr);
+    alter({.name = "old", .action = Action::resume, .topics = topics});
+    copy("orders", 1);
+    EXPECT_NE(cluster_.image()->topic("orders"), nullptr);
+}
+
+TEST_F(LinksTest, TheStartAppliesOnlyToTheFirstCopiesAndToRepeatedOnes) {
+    copy("orders", 1);
+    auto request = sync_request();
+    request.start_applied = true;
+    sync(request);
+    copy("orders", 3);
+    copy("later", 1);
+    const auto restored = through_a_snapshot(*cluster_.image());
+    EXPECT_TRUE(restored->link("old")->start_applied);
+    EXPECT_EQ(restored->topic("orders")->copy->first_later_partition, 1);
+    EXPECT_EQ(restored->topic("later")->copy->first_later_partition, 0);
+    report(0, {.offset = 0, .failure = base::CopyFailure::old_format});
+    ASSERT_EQ(delete_orders(), Code::none);
+    copy("orders", 3);
+    EXPECT_EQ(orders().copy->first_later_partition, std::nullopt);
 }
 
 }  // namespace

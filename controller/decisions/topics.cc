@@ -7,6 +7,7 @@
 #include "config/described_config.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/configs.h"
+#include "controller/decisions/link_deletions.h"
 #include "controller/decisions/names.h"
 #include "controller/decisions/placement.h"
 #include "controller/decisions/registry_topic.h"
@@ -282,6 +283,7 @@ Decision<kafka::DeleteTopicsResponse> delete_topics(const State& state,
         row.topic_id = topic->id;
         d.records.push_back(metadata::remove_topic_record(topic->id));
     }
+    record_deleted_copies(state.image, d);
     return d;
 }
 

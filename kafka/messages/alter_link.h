@@ -25,17 +25,36 @@ struct AlterLinkRequest {
         reverse,  // creates or alters the link, and turns the topics in `reversals` into copies
     };
 
+    /// A transaction of this cluster that the source aborted when it was cut over.
+    struct TornTransaction {
+        int32_t partition_index = 0;
+        int64_t producer_id = -1;
+        int64_t first_offset = -1;
+
+        static void fields(auto& m, auto& f) {
+            f("partition_index", m.partition_index);
+            f("producer_id", m.producer_id);
+            f("first_offset", m.first_offset);
+        }
+        bool operator==(const TornTransaction&) const = default;
+    };
+
     struct Reversal {
         std::string name;
         base::Uuid topic_id;               // ours, which the source has recorded as its origin
         base::Uuid source_topic_id;        // the topic's id at the source
         std::vector<int64_t> copied_ends;  // by partition, from the source's DescribeLinks
+        std::vector<TornTransaction> torn = {};
+        /// The ends are those of this cluster's own cut-over, and the source is the same as before.
+        bool undoes_cut_over = false;
 
         static void fields(auto& m, auto& f) {
             f("name", m.name);
             f("topic_id", m.topic_id);
             f("source_topic_id", m.source_topic_id);
             f("copied_ends", m.copied_ends);
+            f.tag(0, "torn", m.torn, always);
+            f.tag(1, "undoes_cut_over", m.undoes_cut_over, always);
         }
         bool operator==(const Reversal&) const = default;
     };

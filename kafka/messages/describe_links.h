@@ -87,6 +87,7 @@ struct DescribeLinksResponse {
         std::vector<ConfigValue> options;  // those that are set; a secret's value is null
         std::vector<SyncProgress> sync;    // empty: the supervisor has not reported
         std::vector<Topic> topics;
+        std::vector<std::string> deleted_topics = {};
 
         static void fields(auto& m, auto& f) {
             f("name", m.name);
@@ -98,6 +99,7 @@ struct DescribeLinksResponse {
             f("options", m.options);
             f("sync", m.sync);
             f("topics", m.topics);
+            f.tag(0, "deleted_topics", m.deleted_topics, always);
         }
         bool operator==(const Link&) const = default;
     };

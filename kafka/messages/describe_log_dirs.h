@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "kafka/messages/common.h"
+#include "kafka/messages/reversal_status.h"
 
 namespace kafka {
 
@@ -13,8 +14,12 @@ struct DescribeLogDirsRequest {
     static constexpr Api api = api_of(ApiKey::describe_log_dirs);
 
     std::optional<std::vector<TopicPartitionList>> topics = std::vector<TopicPartitionList>{};
+    std::vector<ReversalQuery> reversal = {};
 
-    static void fields(auto& m, auto& f) { f("topics", m.topics); }
+    static void fields(auto& m, auto& f) {
+        f("topics", m.topics);
+        f.tag(reversal_tag, "reversal", m.reversal, since(2));
+    }
     bool operator==(const DescribeLogDirsRequest&) const = default;
 };
 
@@ -54,6 +59,7 @@ struct DescribeLogDirsResponse {
         int64_t total_bytes = -1;   // of the volume; -1: not known
         int64_t usable_bytes = -1;  // of the volume; -1: not known
         bool is_cordoned = false;
+        LogDirReversal reversal = {};
 
         static void fields(auto& m, auto& f) {
             f("error_code", m.error_code);
@@ -62,6 +68,7 @@ struct DescribeLogDirsResponse {
             f("total_bytes", m.total_bytes, since(4));
             f("usable_bytes", m.usable_bytes, since(4));
             f("is_cordoned", m.is_cordoned, since(5));
+            f.tag(reversal_tag, "reversal", m.reversal, since(2));
         }
         bool operator==(const DescribeLogDirsResult&) const = default;
     };

@@ -18,6 +18,7 @@ struct ReportCopiesRequest {
     enum class Kind : int8_t {
         failed,   // copying or draining: with `failure`, `offset` and `message`
         stopped,  // stopping: the copied records end at `offset`; they and the aborts are committed
+        began_empty,  // copying or draining, from metadata.version 13 on: both logs end at 0
     };
 
     struct Event {

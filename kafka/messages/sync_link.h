@@ -93,6 +93,7 @@ struct SyncLinkRequest {
     Promotion promotion = Promotion::unchanged;
     std::string promotion_error;
     std::vector<SyncProgress> progress;  // replaces the last report of each part
+    bool start_applied = false;          // sets metadata::Link::start_applied
 
     static void fields(auto& m, auto& f) {
         f("broker_id", m.broker_id);
@@ -108,6 +109,7 @@ struct SyncLinkRequest {
         f("promotion", m.promotion);
         f("promotion_error", m.promotion_error);
         f("progress", m.progress);
+        f.tag(0, "start_applied", m.start_applied, always);
     }
     bool operator==(const SyncLinkRequest&) const = default;
 };

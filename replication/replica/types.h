@@ -57,6 +57,9 @@ struct Copy {
     LeaderEpoch reversal_epoch = -1;
     Offset reversal_offset = 0;
     bool follows_start = false;  // the source's retention replaces its own
+    /// By producer id: the first offsets of transactions that `reversal_offset` divides. The id -1
+    /// stands for all other producers.
+    std::map<int64_t, Offset> torn = {};
 };
 
 /// What one image of the metadata says of a partition. All of it must be from the same image: a

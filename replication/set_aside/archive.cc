@@ -8,6 +8,7 @@ Archive::Archive(io::Shards& shards, const std::shared_ptr<LogDir>& dir)
     : shards_(shards), files_(dir), in_use_(dir->disk().exists(directory_of(dir->path()))) {}
 
 void Archive::set_options(Options options) {
+    max_bytes_ = options.max_bytes;
     enqueue([this, options = std::move(options)]() mutable { options_ = std::move(options); });
 }
 

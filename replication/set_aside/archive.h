@@ -30,6 +30,8 @@ class Archive : public std::enable_shared_from_this<Archive> {
     /// io::trusted_clock.
     void sweep(base::TimestampMs now);
     Stats stats() const { return {bytes_, committed_records_}; }
+    /// The size that further files may have together.
+    uint64_t free_bytes() const { return files_.size_limit(max_bytes_, bytes_).bytes; }
 
   private:
     struct Work {
@@ -47,6 +49,7 @@ class Archive : public std::enable_shared_from_this<Archive> {
     io::Shards& shards_;
     Files files_;  // used on the pool
     std::atomic<bool> in_use_;
+    std::atomic<uint64_t> max_bytes_ = Options().max_bytes;
     std::atomic<uint64_t> bytes_ = 0;
     std::atomic<int64_t> committed_records_ = 0;
     // On the first shard:

@@ -25,17 +25,22 @@ struct Plan {
     base::Status unreadable = {};
 
     /// Adds the batches of a slice that begin `skip` bytes into it or later.
-    void add(const storage::FileSlice& slice, uint64_t skip, base::Offset high_watermark) {
+    void add(const storage::FileSlice& slice, uint64_t skip, const Tail& tail) {
         storage::Scan scan(*slice.file, slice.position, slice.position + slice.size,
                            storage::Scan::Depth::headers);
-        bool is_first = true;
+        bool begins_run = true;
         auto more = scan.next();
         for (; more.ok() && *more; more = scan.next()) {
             if (scan.position() < slice.position + skip) continue;
+            if (tail.reversal && !tail.reversal->loses(scan.header())) {
+                begins_run = true;
+                continue;
+            }
             if (slices.empty()) header.first = scan.header().base_offset();
-            if (std::exchange(is_first, false)) slices.push_back({slice.file, scan.position(), 0});
+            if (std::exchange(begins_run, false))
+                slices.push_back({slice.file, scan.position(), 0});
             slices.back().size += scan.size();
-            count(scan.header(), high_watermark);
+            count(scan.header(), tail.high_watermark);
         }
         unreadable.Update(more.status());
     }
@@ -75,6 +80,27 @@ base::Status write_plan(io::Disk& disk, const std::string& path, const Plan& pla
 
 }  // namespace
 
+base::Offset Reversal::first() const {
+    base::Offset out = offset;
+    for (const auto& [producer, first_offset] : torn) out = std::min(out, first_offset);
+    return out;
+}
+
+bool Reversal::loses(const kafka::BatchView& batch) const {
+    if (batch.next_offset() > offset) return true;
+    if (batch.producer_id().value < 0) return false;
+    // Not by the transactional bit, which compaction clears.
+    auto found = torn.find(batch.producer_id().value);
+    if (found == torn.end()) found = torn.find(-1);
+    return found != torn.end() && batch.base_offset() >= found->second;
+}
+
+uint64_t file_bytes(const Tail& tail) {
+    uint64_t bytes = serialize(Header{.id = tail.id, .topic = tail.topic}).size();
+    for (const auto& slice : tail.slices) bytes += slice.size;
+    return bytes;
+}
+
 Tail tail_of(const storage::Log& log, const base::TopicPartition& id, base::Offset from,
              base::Offset high_watermark) {
     Tail out{id, topic_of(log, id.index), from, log.end(), log.last_epoch(), high_watermark};
@@ -98,11 +124,12 @@ base::Result<Copy> write_copy(io::Disk& disk, const std::string& path, const Tai
                               const SizeLimit& size_limit, base::TimestampMs now) {
     Plan plan{.header = {.id = tail.id, .topic = tail.topic, .written_at = now},
               .unreadable = tail.unreadable};
-    uint64_t bytes = serialize(plan.header).size();
-    for (const auto& slice : tail.slices) bytes += slice.size;
+    const uint64_t bytes = file_bytes(tail);
+    if (tail.reversal && bytes > size_limit.bytes)
+        return absl::ResourceExhaustedError(size_limit.limit);
     uint64_t excess = bytes - std::min(bytes, size_limit.bytes);
     for (const auto& slice : tail.slices) {
-        if (excess < slice.size) plan.add(slice, excess, tail.high_watermark);
+        if (excess < slice.size) plan.add(slice, excess, tail);
         excess -= std::min<uint64_t>(excess, slice.size);
     }
     Copy out{

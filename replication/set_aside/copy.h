@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -8,6 +9,15 @@
 #include "storage/log.h"
 
 namespace replication::set_aside {
+
+/// The records that the reversal of a link loses. They are set aside completely or not at all.
+struct Reversal {
+    base::Offset offset = 0;
+    std::map<int64_t, base::Offset> torn;  // see replica::Copy
+
+    base::Offset first() const;
+    bool loses(const kafka::BatchView&) const;
+};
 
 /// The batches that a truncation would remove. The log must not be truncated until they are copied.
 struct Tail {
@@ -19,12 +29,16 @@ struct Tail {
     base::Offset high_watermark = 0;
     std::vector<storage::FileSlice> slices = {};
     base::Status unreadable = {};  // why some batches are not among the slices
+    std::optional<Reversal> reversal = {};
 };
 
 /// The log from the batch with offset `from`, which must lie in it, to its end. On the log's shard;
 /// reads no records.
 Tail tail_of(const storage::Log&, const base::TopicPartition&, base::Offset from,
              base::Offset high_watermark);
+
+/// The size of a file with all of its batches.
+uint64_t file_bytes(const Tail&);
 
 struct Copy {
     std::string path;
@@ -40,7 +54,7 @@ struct SizeLimit {
 };
 
 /// Writes the newest batches that fit to `path`, which is durable once its directory is synced.
-/// After an error no file is left. Blocks.
+/// kResourceExhausted if a reversal does not fit. After an error no file is left. Blocks.
 base::Result<Copy> write_copy(io::Disk&, const std::string& path, const Tail&, const SizeLimit&,
                               base::TimestampMs now);
 

@@ -33,20 +33,21 @@ base::Result<Copy> Files::add_one(const Tail& tail, const Options& options, base
                     .header = header,
                     .shortfall = header.complete ? "" : "an earlier copy is incomplete"};
     }
-    ASSIGN_OR_RETURN(Copy copy, write_copy(dir_->disk(), path, tail, size_limit(options), now));
+    ASSIGN_OR_RETURN(Copy copy, write_copy(dir_->disk(), path, tail,
+                                           size_limit(options.max_bytes, stats().bytes), now));
     if (copy.created) {
         ASSIGN_OR_RETURN(known_[path], inspect(path));
     }
     return copy;
 }
 
-SizeLimit Files::size_limit(const Options& options) const {
-    const uint64_t allowed = options.max_bytes - std::min(options.max_bytes, stats().bytes);
+SizeLimit Files::size_limit(uint64_t max_bytes, uint64_t used_bytes) const {
+    const uint64_t allowed = max_bytes - std::min(max_bytes, used_bytes);
     if (const auto free = dir_->disk().free_bytes(dir_->path()); free.ok()) {
         const uint64_t usable = *free - std::min(*free, dir_->reserve_bytes());
         if (usable < allowed) return {usable, "the disk is full"};
     }
-    return {allowed, fmt::format("log.set.aside.bytes={} is reached", options.max_bytes)};
+    return {allowed, fmt::format("log.set.aside.bytes={} is reached", max_bytes)};
 }
 
 void Files::remove(const std::string& path) {

@@ -26,6 +26,8 @@ class Files {
     void sweep(const Options&, base::TimestampMs now);
 
     Stats stats() const;
+    /// For the next file, if the others have `used_bytes`. May overlap with other calls.
+    SizeLimit size_limit(uint64_t max_bytes, uint64_t used_bytes) const;
 
   private:
     struct FileInfo {
@@ -36,7 +38,6 @@ class Files {
     base::Status refresh();
     base::Result<FileInfo> inspect(const std::string& path) const;
     base::Result<Copy> add_one(const Tail&, const Options&, base::TimestampMs now);
-    SizeLimit size_limit(const Options&) const;
     bool of_deleted_topic(const std::string& path, const Options&) const;
 
     const std::shared_ptr<LogDir> dir_;

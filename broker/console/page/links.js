@@ -2,7 +2,7 @@
 import { getJson } from "./api.js";
 import { badge, bytes, el, link, named, number, panel, statCard, table } from "./dom.js";
 
-const conditionLevels = { "caught up": "good", failed: "bad", retrying: "bad", finished: "plain" };
+const conditionLevels = { "caught up": "good", failed: "bad", retrying: "bad", incomplete: "bad", finished: "plain" };
 const condition = (row) => badge(conditionLevels[row.condition] ?? "warn", row.condition);
 const unknown = () => el("span", { class: "none" }, "unknown");
 

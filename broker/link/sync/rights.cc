@@ -123,8 +123,10 @@ void apply_acls(const RightsRoundPtr& round) {
     if (!round->acls.empty() && !context.broker_settings().authorizer)
         round->notes.add("they have no effect until this cluster has an authorizer");
     links::note_leftover_acls(context.image(), context.link(), round->acls, round->notes);
+    const auto followed =
+        links::followed_acls(context.image(), context.link(), round->acls, round->notes);
     apply_rights(round,
-                 links::acl_changes(context.image(), context.link(), round->acls, round->errors),
+                 links::acl_changes(context.image(), context.link(), followed, round->errors),
                  round->acls.size());
 }
 

@@ -5,6 +5,9 @@
 #include <utility>
 
 #include "broker/link/sync/task.h"
+#include "config/view.h"
+#include "kafka/link_summary.h"
+#include "metadata/features.h"
 #include "metadata/internal_topics.h"
 
 namespace broker::linking {
@@ -42,6 +45,25 @@ std::vector<kafka::SyncLinkRequest> topic_requests(
     return requests;
 }
 
+void add_effective_retention(const SyncContext& context, links::TopicSelection& selection) {
+    const Settings& broker = context.broker_settings();
+    const config::ConfigView configs(context.image(), broker.id, broker.static_configs);
+    for (links::SelectedTopic& topic : selection.topics)
+        for (const char* const option : links::retention_options)
+            topic.retention[option] = std::to_string(configs.topic_int(topic.name, option));
+}
+
+/// Apart from the sync of topics, whose notes are replaced once the source is unreachable.
+void report_missing_topics(SyncContext& context, const links::NotesByTopic& problems) {
+    links::Notes missing;
+    for (const auto& [name, problem] : problems)
+        if (const auto topic = context.image().topic(name);
+            !topic || !metadata::belongs_to(*topic, context.link()))
+            missing.add(problem);
+    if (missing.empty()) context.report().succeeded(kafka::new_topics_sync, 0);
+    else context.report().failed(kafka::new_topics_sync, missing);
+}
+
 }  // namespace
 
 struct TopicSync::Round {
@@ -50,6 +72,7 @@ struct TopicSync::Round {
     std::vector<kafka::SyncLinkRequest::Topic> changes = {};
     links::Notes options_left_out = {};
     links::Notes option_errors = {};
+    bool applies_start = false;
 };
 
 void TopicSync::run(Done done) {
@@ -63,6 +86,10 @@ void TopicSync::run(Done done) {
             round->selection =
                 selector_.select(context_.image(), context_.link(), context_.settings(), *source,
                                  context_.shard().now());
+            add_effective_retention(context_, round->selection);
+            round->applies_start =
+                context_.settings().start_timestamp != config::LinkSettings::earliest &&
+                !context_.link().start_applied && metadata::safeguards_served(context_.image());
             const size_t topics = round->selection.topics.size();
             for_each_async((topics + kTopicsPerRequest - 1) / kTopicsPerRequest, 1,
                            [this, round](size_t i, Continuation next) {
@@ -112,6 +139,7 @@ void TopicSync::apply(const RoundPtr& round) {
     auto requests = topic_requests(std::move(round->changes));
     if (!round->selection.deletions.empty())
         requests.emplace_back().transitions = std::move(round->selection.deletions);
+    if (round->applies_start) requests.emplace_back().start_applied = true;
     context_.apply(std::move(requests),
                    [this, round](const base::Result<SyncContext::Rejections>& rejections) {
                        if (rejections.ok()) finish(*round, *rejections);
@@ -137,6 +165,7 @@ void TopicSync::finish(Round& round, const SyncContext::Rejections& rejections) 
     links::Notes notes;
     for (const auto& [topic, problem] : problems_) notes.add(problem);
     context_.report().succeeded("topics", synced, notes);
+    report_missing_topics(context_, problems_);
     if (round.option_errors.empty())
         context_.report().succeeded("options", synced, round.options_left_out);
     else context_.report().failed("options", round.option_errors);

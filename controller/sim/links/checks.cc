@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "config/link_options.h"
+#include "controller/decisions/producer_ids.h"
 #include "controller/sim/links/simulation.h"
 #include "security/rights/acls.h"
 
@@ -98,6 +99,8 @@ void LinkSimulation::check_partition(const metadata::Topic& old, const metadata:
                name + " has an end that is not the end of its log");
     if (metadata::is_read_only_copy(old) && !metadata::is_read_only_copy(now)) {
         expect(is.copied_end >= 0, name + " is writable, but its leader has not stopped");
+        expect(cluster_.image()->next_producer_id() >= producer_id_range,
+               name + " is writable with the producer ids of the source");
         expect(new_epoch && is.promotion_epoch == epoch,
                name + " has batches of both clusters' producers in one leader epoch");
     }
@@ -107,6 +110,7 @@ void LinkSimulation::check_partition(const metadata::Topic& old, const metadata:
     ++totals_.reversals;
     expect(new_epoch && is.reversal_epoch == epoch, name + " would cut what it copies next");
     expect(is.reversal_offset >= was.copied_end, name + " was cut for an older cut-over");
+    expect(!metadata::follows_source_start(now, std::nullopt), name + " would lose its history");
     log = {.source_end = std::max(log.source_end, is.reversal_offset),
            .epoch = epoch,
            .end = is.reversal_offset,

@@ -25,7 +25,7 @@ rights::QuotaEntity LinkSimulation::user(int number) {
 
 LinkSimulation::LinkSimulation(uint64_t seed, bool trace) : world_(seed, trace) {
     cluster_.replay(
-        {metadata::feature_record(metadata::kMetadataVersion, metadata::kLevelWithLinks),
+        {metadata::feature_record(metadata::kMetadataVersion, metadata::kLevelWithSafeguards),
          metadata::acl_record(acl(local)),
          metadata::quota_record(quota, user(local), local_limit)});
     for (const char* name : {"a", "b", "c"})
