@@ -26,6 +26,10 @@ class TrustedTime {
 
     /// Returns the trusted time, given the current readings of both clocks.
     TimestampMs read(InstantMs now, TimestampMs wall);
+    /// The time that the cluster's nodes agree on at `now`, or nullopt if it is unknown. It
+    /// replaces this node's time while that is more than `small_jump_ms` ahead, however long that
+    /// lasts.
+    void set_cluster_time(InstantMs now, std::optional<TimestampMs>);
 
   private:
     struct Reading {
@@ -34,6 +38,7 @@ class TrustedTime {
     };
     std::optional<TimestampMs> trusted_;
     std::optional<Reading> last_;
+    std::optional<TimestampMs> cluster_offset_;  // from the monotonic clock
     InstantMs ahead_ms_ = 0;  // how long the wall clock has been ahead without another jump
 };
 

@@ -121,5 +121,16 @@ TEST(TrustedTime, ResumesFromTheLastTrustedTime) {
     EXPECT_EQ(after_a_week.error(), 0);
 }
 
+TEST(ClusterTimeTest, AClockAheadOfTheClusterIsNeverTrusted) {
+    constexpr TimestampMs cluster = 1'800'000'000'000, ahead = 86'400'000;
+    TrustedTime time;
+    time.set_cluster_time(0, cluster);
+    InstantMs now = 0;
+    for (; now < 2 * TrustedTime::confirm_ms; now += 5000)
+        ASSERT_EQ(time.read(now, cluster + ahead + now), cluster + now);
+    time.set_cluster_time(now, cluster + ahead + now);
+    EXPECT_EQ(time.read(now, cluster + ahead + now), cluster + ahead + now);
+}
+
 }  // namespace
 }  // namespace base

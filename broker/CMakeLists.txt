@@ -62,6 +62,7 @@ moldau_library(broker
         link/sync/report.cc link/sync/rights.cc link/sync/supervisors.cc link/sync/task.cc link/sync/topics.cc
         membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
+        membership/node_reporter.cc
         membership/link_faults.cc membership/node_security.cc membership/registration.cc membership/session.cc
         membership/stalls.cc
         metrics/doc.cc metrics/of_certificates.cc metrics/of_clients.cc metrics/of_controllers.cc metrics/of_groups.cc

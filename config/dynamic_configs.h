@@ -12,6 +12,14 @@ namespace config {
 /// Config name → value. An option that is absent has its inherited or default value.
 using Configs = std::map<std::string, std::string, std::less<>>;
 
+/// The cluster's values of the options in config/shared_options.h.
+struct SharedConfigs {
+    Configs files;      // in place of a node's static configs
+    Configs overrides;  // for topics, in place of a single broker's dynamic configs
+
+    bool operator==(const SharedConfigs&) const = default;
+};
+
 /// The configs that were set at run time. Implemented by metadata::Image.
 class DynamicConfigs {
   public:
@@ -23,10 +31,31 @@ class DynamicConfigs {
     virtual const Configs& broker_configs(base::BrokerId) const = 0;
     /// The defaults for all brokers.
     virtual const Configs& cluster_configs() const = 0;
-    /// The number of registered brokers, on which the replication defaults depend.
+    /// Null while each node uses its own values, as below metadata.version 13.
+    virtual const SharedConfigs* shared_configs() const = 0;
+    /// The number of brokers that the replication defaults assume. From metadata.version 13 on,
+    /// it never falls.
     virtual size_t broker_count() const = 0;
     /// The default of balancer.enable: false in a cluster that is older than the balancer.
     virtual bool balances_by_default() const = 0;
+};
+
+/// A cluster in which nothing was set at run time.
+class NoDynamicConfigs final : public DynamicConfigs {
+  public:
+    explicit NoDynamicConfigs(size_t brokers) : brokers_(brokers) {}
+
+    const Configs& topic_configs(std::string_view) const override { return empty_; }
+    const Configs& group_configs(std::string_view) const override { return empty_; }
+    const Configs& broker_configs(base::BrokerId) const override { return empty_; }
+    const Configs& cluster_configs() const override { return empty_; }
+    const SharedConfigs* shared_configs() const override { return nullptr; }
+    size_t broker_count() const override { return brokers_; }
+    bool balances_by_default() const override { return true; }
+
+  private:
+    Configs empty_;
+    size_t brokers_;
 };
 
 }  // namespace config

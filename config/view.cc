@@ -9,6 +9,7 @@
 #include "config/group_options.h"
 #include "config/min_isr.h"
 #include "config/option_rules.h"
+#include "config/shared_options.h"
 #include "config/topic_options.h"
 
 namespace config {
@@ -64,21 +65,8 @@ T typed(const ConfigEntry& e) {
     return *found;
 }
 
-class NoDynamicConfigs final : public DynamicConfigs {
-  public:
-    const Configs& topic_configs(std::string_view) const override { return empty_; }
-    const Configs& group_configs(std::string_view) const override { return empty_; }
-    const Configs& broker_configs(base::BrokerId) const override { return empty_; }
-    const Configs& cluster_configs() const override { return empty_; }
-    size_t broker_count() const override { return 0; }
-    bool balances_by_default() const override { return true; }
-
-  private:
-    Configs empty_;
-};
-
 const DynamicConfigs& no_dynamic_configs() {
-    static const NoDynamicConfigs none;
+    static const NoDynamicConfigs none(0);
     return none;
 }
 
@@ -94,7 +82,8 @@ struct ConfigView::Found {
 
 /// All values of a broker option and of those that stand in for it, by precedence: first who set it
 /// (this broker, all brokers, the file, nobody), then the order of names.
-std::vector<ConfigView::Found> ConfigView::chain(const base::Option& option, int64_t factor) const {
+std::vector<ConfigView::Found> ConfigView::chain(const base::Option& option, int64_t factor,
+                                                 bool inherited) const {
     struct Name {
         const base::Option* option;
         int64_t factor;
@@ -109,9 +98,12 @@ std::vector<ConfigView::Found> ConfigView::chain(const base::Option& option, int
             if (auto it = configs.find(n.option->name); it != configs.end())
                 out.push_back({{it->first, normalized(*n.option, it->second), source}, n.factor});
     };
-    add(dynamic_.broker_configs(broker_), ConfigSource::dynamic_broker);
+    const SharedConfigs* shared = dynamic_.shared_configs();
+    if (shared != nullptr && !is_shared(option.name)) shared = nullptr;
+    add(shared && inherited ? shared->overrides : dynamic_.broker_configs(broker_),
+        ConfigSource::dynamic_broker);
     add(dynamic_.cluster_configs(), ConfigSource::dynamic_default_broker);
-    add(static_, ConfigSource::static_broker);
+    add(shared ? shared->files : static_, ConfigSource::static_broker);
     for (const auto& n : names)
         if (auto value = default_of(*n.option))
             out.push_back({{n.option->name, *value, ConfigSource::fallback}, n.factor});
@@ -153,7 +145,7 @@ ConfigEntry ConfigView::entry(const base::Option& o, const Configs& own,
         e.synonyms.push_back({o.name, o.fallback, ConfigSource::fallback});
     }
     for (const auto& s : o.synonyms) {
-        for (auto& found : chain(known(broker_options(), s.name), s.factor)) {
+        for (auto& found : chain(known(broker_options(), s.name), s.factor, true)) {
             if (!e.value) e.value = scaled(*found.synonym.value, found.factor);
             e.synonyms.push_back(std::move(found.synonym));
         }
@@ -170,7 +162,7 @@ ConfigEntry ConfigView::broker(std::string_view option) const {
     e.option = &o;
     e.read_only = o.scope == base::OptionScope::fixed;
     e.sensitive = o.type == base::OptionType::password;
-    for (auto& found : chain(o, 1)) {
+    for (auto& found : chain(o, 1, false)) {
         if (!e.value) e.value = scaled(*found.synonym.value, found.factor);
         e.synonyms.push_back(std::move(found.synonym));
     }

@@ -87,7 +87,8 @@ class ConfigView {
 
   private:
     struct Found;
-    std::vector<Found> chain(const base::Option&, int64_t factor) const;
+    /// `inherited`: by a topic or a group.
+    std::vector<Found> chain(const base::Option&, int64_t factor, bool inherited) const;
     /// Of a topic or a group with these configs.
     ConfigEntry entry(const base::Option&, const Configs& own, ConfigSource of_own) const;
     std::optional<std::string> default_of(const base::Option&) const;

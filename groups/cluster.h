@@ -40,6 +40,8 @@ class Cluster {
     virtual const config::ConsumerGroupSettings& consumer_settings(
         std::string_view group) const = 0;
     virtual const config::ShareGroupSettings& share_settings(std::string_view group) const = 0;
+    /// offsets.retention.minutes, if the cluster has one value in place of each broker's own.
+    virtual std::optional<int64_t> offsets_retention_ms() const { return std::nullopt; }
 };
 
 /// A cluster without topics, with the default settings.

@@ -35,4 +35,10 @@ void resume_trusted_clock(base::TimestampMs known) {
     if (!clock.read) clock.time = base::TrustedTime(known);
 }
 
+void set_cluster_time(std::optional<base::TimestampMs> time) {
+    auto& clock = process_clock();
+    const std::lock_guard lock(clock.mutex);
+    clock.time.set_cluster_time(monotonic_clock(), time);
+}
+
 }  // namespace io

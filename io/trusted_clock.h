@@ -1,4 +1,6 @@
 #pragma once
+#include <optional>
+
 #include "base/time.h"
 
 namespace io {
@@ -8,5 +10,7 @@ namespace io {
 base::TimestampMs trusted_clock();
 /// Resumes from the time that the previous process trusted. No effect after the first read.
 void resume_trusted_clock(base::TimestampMs known);
+/// See base::TrustedTime::set_cluster_time. Call resume_trusted_clock() first.
+void set_cluster_time(std::optional<base::TimestampMs>);
 
 }  // namespace io

@@ -103,6 +103,7 @@ enum class ApiKey : int16_t {
     report_load = 10'001,
     report_copies = 10'002,
     sync_link = 10'003,
+    report_node = 10'004,
     // Advertised to clients, so outside the ranges that Confluent and Redpanda use:
     alter_link = 20'000,
     describe_links = 20'001,
@@ -217,6 +218,7 @@ inline constexpr auto unserved_apis = std::to_array<Api>({
     {ApiKey::report_load, "ReportLoad", {0, 0}, 0},
     {ApiKey::report_copies, "ReportCopies", {0, 0}, 0},
     {ApiKey::sync_link, "SyncLink", {0, 0}, 0},
+    {ApiKey::report_node, "ReportNode", {0, 0}, 0},
 });
 
 /// Where a key's row is; the number of rows if there is none. An index, because GCC 12 takes the

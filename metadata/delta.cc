@@ -72,7 +72,12 @@ std::shared_ptr<Delta> Delta::between(ImagePtr from, const ImagePtr& to) {
                         [&](base::BrokerId id, const auto& old, const auto& now) {
                             if (!same<config::Configs>(old, now)) delta->broker_configs_.insert(id);
                         });
+    delta->note_shared_configs();
     return delta;
+}
+
+void Delta::note_shared_configs() {
+    if (!same(base_->shared_configs_, next_.shared_configs_)) broker_configs_.insert(kNoBroker);
 }
 
 void Delta::note_change(const base::TopicId& id, const Topic* old, const Topic& now) {
@@ -109,6 +114,8 @@ base::Status Delta::replay(const v1::Record& r) {
             return remove_topic(r.remove_topic());
         case v1::Record::kConfig:
             return set_config(r.config());
+        case v1::Record::kSafeguards:
+            return set_safeguards(r.safeguards());
         case v1::Record::kProducerIds:
             return set_producer_ids(r.producer_ids());
         case v1::Record::kFeatureLevel:
@@ -153,6 +160,7 @@ ImagePtr Delta::apply(const LogPosition& through) {
     new_names_.clear();
     apply_rights();
     apply_link_rights();
+    apply_shared_configs();
     next_.position_ = through;
     return std::make_shared<const Image>(next_);
 }

@@ -19,6 +19,7 @@ class RemoveTopic;
 class Partition;
 class PartitionChange;
 class Config;
+class Safeguards;
 class ProducerIds;
 class FeatureLevel;
 class Cluster;
@@ -89,6 +90,7 @@ class Delta {
     base::Status set_topic_config(const v1::Config&);
     base::Status set_broker_config(const v1::Config&);
     base::Status set_group_config(const v1::Config&);
+    base::Status set_safeguards(const v1::Safeguards&);
     base::Status set_producer_ids(const v1::ProducerIds&);
     base::Status set_feature(const v1::FeatureLevel&);
     base::Status set_cluster(const v1::Cluster&);
@@ -103,6 +105,9 @@ class Delta {
     /// Puts the ACLs and quotas that changed into the next image.
     void apply_rights();
     void apply_link_rights();
+    void apply_shared_configs();
+    /// To subscribers, a change of the shared configs is a change of all brokers' configs.
+    void note_shared_configs();
 
     const Topic* current(const base::TopicId&) const;
     std::optional<base::TopicId> named(const std::string&) const;

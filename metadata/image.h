@@ -25,6 +25,7 @@ struct CopiedPartition;
 struct Copy;
 struct DelegationToken;
 struct Link;
+struct Safeguards;
 struct ScramUser;
 
 constexpr base::BrokerId kNoBroker{-1};
@@ -166,7 +167,7 @@ class Image final : public config::DynamicConfigs {
     const PersistentMap<base::BrokerId, std::shared_ptr<const Broker>>& brokers() const {
         return brokers_;
     }
-    size_t broker_count() const override { return brokers_.size(); }
+    size_t broker_count() const override;
     /// Null if it is not registered.
     const Broker* broker(base::BrokerId) const;
     /// Registered, not fenced, not shutting down.
@@ -192,6 +193,9 @@ class Image final : public config::DynamicConfigs {
     all_broker_configs() const {
         return broker_configs_;
     }
+
+    const config::SharedConfigs* shared_configs() const override { return shared_configs_.get(); }
+    const Safeguards& safeguards() const;
 
     const config::Configs& group_configs(std::string_view group) const override;
     /// Of the groups of which something is set, whether they have members or not.
@@ -247,6 +251,8 @@ class Image final : public config::DynamicConfigs {
     PersistentMap<std::string, std::shared_ptr<const Link>> links_;
     std::shared_ptr<const rights::Acls> acls_;
     std::shared_ptr<const rights::Quotas> quotas_;
+    std::shared_ptr<const Safeguards> safeguards_;
+    std::shared_ptr<const config::SharedConfigs> shared_configs_;  // derived by Delta::apply
     base::TopicId registry_topic_id_;
     int64_t next_producer_id_ = 0;
     std::map<std::string, int16_t> features_;

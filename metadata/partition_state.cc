@@ -22,6 +22,23 @@ std::vector<base::BrokerId> last_complete_replicas(const Partition& p) {
     return out;
 }
 
+std::vector<base::BrokerId> unavailable_replicas(const Image& image, const Partition& p) {
+    std::vector<base::BrokerId> out;
+    for (const auto id : p.replicas) {
+        const auto* broker = image.broker(id);
+        if (broker == nullptr || broker->fenced || p.is_offline(id) || p.is_corrupt(id))
+            out.push_back(id);
+    }
+    return out;
+}
+
+std::vector<int32_t> plain_ids(const std::vector<base::BrokerId>& ids) {
+    std::vector<int32_t> out;
+    out.reserve(ids.size());
+    for (const auto id : ids) out.push_back(id.value);
+    return out;
+}
+
 std::vector<base::BrokerId> awaited_replicas(const Partition& p) {
     const auto reported = [&](base::BrokerId id) { return p.log_report(id) != nullptr; };
     auto out = last_complete_replicas(p);

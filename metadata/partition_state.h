@@ -37,6 +37,12 @@ class PartitionStates {
 /// and the last known ELR.
 std::vector<base::BrokerId> last_complete_replicas(const Partition&);
 
+/// Replicas that are offline or corrupt, or whose broker is not in service.
+std::vector<base::BrokerId> unavailable_replicas(const Image&, const Partition&);
+
+/// As Kafka's messages have them.
+std::vector<int32_t> plain_ids(const std::vector<base::BrokerId>&);
+
 /// The brokers that a partition without a leader waits for. Empty: only an unclean election helps.
 std::vector<base::BrokerId> awaited_replicas(const Partition&);
 

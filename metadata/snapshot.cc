@@ -4,6 +4,7 @@
 #include "metadata/delta.h"
 #include "metadata/link_records.h"
 #include "metadata/records.h"
+#include "metadata/safeguards.h"
 #include "security/rights/acls.h"
 
 namespace metadata {
@@ -58,6 +59,7 @@ void for_each_record(const Image& image, const std::function<void(const v1::Reco
     }
     for (const auto& [name, level] : image.features()) record(feature_record(name, level));
     for (const auto& [id, broker] : image.brokers()) record(broker_record(*broker));
+    if (image.safeguards() != Safeguards{}) record(safeguards_record(image.safeguards()));
     for (const auto& [id, configs] : image.all_broker_configs())
         for (const auto& [name, value] : *configs) record(broker_config_record(id, name, value));
     for (const auto& [name, topic] : image.topics()) {

@@ -129,7 +129,7 @@ void Partitions::watch_clock(base::TimestampMs trusted) {
         if (jumped)
             spdlog::warn(
                 "system clock jumped {} s ahead: retention by time waits until it has been so for "
-                "an hour",
+                "an hour, and most nodes agree",
                 ahead / 1000);
         else spdlog::info("system clock trusted again, retention by time resumed");
     }

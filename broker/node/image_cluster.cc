@@ -1,5 +1,7 @@
 #include "broker/node/image_cluster.h"
 
+#include "config/view.h"
+
 namespace broker {
 
 namespace {
@@ -55,6 +57,12 @@ std::vector<std::string_view> ImageCluster::topic_names(std::string_view after, 
     for (auto it = topics.lower_bound(after); it != topics.end() && names.size() < max; ++it)
         if (it->key != after) names.emplace_back(it->key);
     return names;
+}
+
+std::optional<int64_t> ImageCluster::offsets_retention_ms() const {
+    const auto* shared = image_->shared_configs();
+    if (shared == nullptr) return std::nullopt;
+    return config::ConfigView(shared->files).broker_int("offsets.retention.minutes") * 60'000;
 }
 
 }  // namespace broker

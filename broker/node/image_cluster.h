@@ -28,6 +28,7 @@ class ImageCluster final : public groups::Cluster {
     const config::ShareGroupSettings& share_settings(std::string_view group) const override {
         return settings_.share(image_, group);
     }
+    std::optional<int64_t> offsets_retention_ms() const override;
 
   private:
     /// Hashes that are computed at most once for each image, when they are first needed.

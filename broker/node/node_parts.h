@@ -12,6 +12,7 @@
 #include "broker/membership/controller_link.h"
 #include "broker/membership/directories.h"
 #include "broker/membership/health.h"
+#include "broker/membership/node_reporter.h"
 #include "broker/membership/registration.h"
 #include "broker/monitor/monitor.h"
 #include "broker/network/connections.h"
@@ -107,6 +108,7 @@ class Node::Parts {
     std::unique_ptr<ClusterMember> member;
     std::unique_ptr<ControllerLink> link;
     std::unique_ptr<Registration> registration;
+    std::unique_ptr<NodeReporter> node_reporter;
     std::unique_ptr<io::Shards> shards;
     std::unique_ptr<replication::Partitions> partitions;
     std::vector<std::unique_ptr<IsrChanges>> isr_changes;

@@ -56,6 +56,9 @@ void Node::Parts::disconnect_replicas() {
 }
 
 base::Result<int64_t> Node::Parts::register_broker() {
+    const char* const awaited = "for the active controller to register this broker";
+    // No log is opened before this node's options count, and its clock is compared.
+    RETURN_IF_ERROR(wait_until(awaited, [this] { return node_reporter->has_reported(); }));
     std::vector<uint16_t> ports;
     for (const auto& listener : listeners) ports.push_back(listener->port());
     auto answer = std::make_shared<std::optional<kafka::Outcome<int64_t>>>();
@@ -63,8 +66,7 @@ base::Result<int64_t> Node::Parts::register_broker() {
         registration->start(broker, member->cluster_id(), previous_epoch_,
                             [answer](const kafka::Outcome<int64_t>& epoch) { *answer = epoch; });
     });
-    RETURN_IF_ERROR(wait_until("for the active controller to register this broker",
-                               [&] { return answer->has_value(); }));
+    RETURN_IF_ERROR(wait_until(awaited, [&] { return answer->has_value(); }));
     if (!answer->value().ok())
         return base::precondition("broker registration failed: " + answer->value().error().message);
     return *answer->value();
@@ -87,6 +89,10 @@ base::Result<int64_t> Node::Parts::enter_service() {
 
 /// Takes this broker's place in the cluster: registered, logs recovered, then in service.
 base::Status Node::Parts::join() {
+    io::run_on(home(), [this] {
+        node_reporter = std::make_unique<NodeReporter>(home(), *link, settings,
+                                                       member->service().self().incarnation);
+    });
     if (!settings.cluster.broker) return base::ok();
     ASSIGN_OR_RETURN(const int64_t epoch, register_broker());
     monitor->enter(probes::Stage::recovering);
@@ -228,6 +234,7 @@ base::Status Node::Parts::stop() {
     if (std::exchange(stopped, true) || !monitor) return base::ok();
     monitor->enter(probes::Stage::stopping);
     if (load_reporter) io::run_on(home(), [this] { load_reporter->stop(); });
+    if (node_reporter) io::run_on(home(), [this] { node_reporter->stop(); });
     base::Status status;
     if (connections) status = stop_broker();
     else if (partitions) disconnect_replicas();

@@ -14,13 +14,6 @@ std::vector<const metadata::Broker*> reachable_brokers(const metadata::Image& im
     return out;
 }
 
-std::vector<int32_t> plain_ids(const std::vector<base::BrokerId>& ids) {
-    std::vector<int32_t> out;
-    out.reserve(ids.size());
-    for (const auto id : ids) out.push_back(id.value);
-    return out;
-}
-
 int32_t shown_controller(const metadata::Image& image, std::string_view listener, int32_t active,
                          absl::BitGen& random) {
     if (image.active(base::BrokerId{active})) return active;
@@ -36,16 +29,6 @@ int32_t shown_controller(const Call& call) {
 
 bool in_session(const Call& call) {
     return call.local.in_session && io::monotonic_clock() < call.services.partitions.session_end();
-}
-
-std::vector<int32_t> offline_replicas(const metadata::Image& image, const metadata::Partition& p) {
-    std::vector<int32_t> out;
-    for (const auto id : p.replicas) {
-        const auto* broker = image.broker(id);
-        if (broker == nullptr || broker->fenced || p.is_offline(id) || p.is_corrupt(id))
-            out.push_back(id.value);
-    }
-    return out;
 }
 
 }  // namespace broker

@@ -8,6 +8,7 @@
 #include "broker/requests/call.h"
 #include "kafka/errors.h"
 #include "metadata/image.h"
+#include "metadata/partition_state.h"
 
 namespace broker {
 
@@ -16,7 +17,7 @@ namespace broker {
 /// Brokers in service that the listener reaches, by id.
 std::vector<const metadata::Broker*> reachable_brokers(const metadata::Image&,
                                                        std::string_view listener);
-std::vector<int32_t> plain_ids(const std::vector<base::BrokerId>&);
+using metadata::plain_ids;
 /// The broker that clients may take for the controller: the active one if it is a broker in service
 /// too, or else any that the listener reaches, as each passes requests on (KIP-631); -1 if there is
 /// none. `active`: as far as is known, or -1.
@@ -25,8 +26,6 @@ int32_t shown_controller(const metadata::Image&, std::string_view listener, int3
 int32_t shown_controller(const Call&);
 /// Whether the controller hears of this broker, by the clock: what it was told last may be old.
 bool in_session(const Call&);
-/// Replicas on brokers that are not in service.
-std::vector<int32_t> offline_replicas(const metadata::Image&, const metadata::Partition&);
 /// A partition in the words of an API, as far as all of those have the same.
 template <class Shown>
 Shown shown_partition(const metadata::Image& image, const metadata::Partition& p) {
@@ -36,7 +35,7 @@ Shown shown_partition(const metadata::Image& image, const metadata::Partition& p
     out.leader_epoch = p.leader_epoch;
     out.replica_nodes = plain_ids(p.replicas);
     out.isr_nodes = plain_ids(p.isr);
-    out.offline_replicas = offline_replicas(image, p);
+    out.offline_replicas = plain_ids(metadata::unavailable_replicas(image, p));
     if (p.leader == metadata::kNoBroker) out.error_code = kafka::ErrorCode::leader_not_available;
     return out;
 }

@@ -6,6 +6,7 @@
 #include "config/balancer_options.h"
 #include "config/broker_options.h"
 #include "controller/decisions/elections.h"
+#include "controller/decisions/shared_defaults.h"
 #include "metadata/drained.h"
 #include "metadata/features.h"
 #include "metadata/records.h"
@@ -72,18 +73,30 @@ Records entering(const State& state, const Broker& broker) {
 struct Kept {
     bool all = true;
     bool none = false;
+    bool replaced = false;  // one is gone, and another is new
 };
-Kept kept(const Broker& old, const Broker& now) {
-    if (old.log_dirs.empty() || now.log_dirs.empty()) return {};
-    const auto same = static_cast<size_t>(std::ranges::count_if(
-        old.log_dirs, [&](const auto& id) { return contains(now.log_dirs, id); }));
-    return {same == old.log_dirs.size(), same == 0};
+Kept kept(const std::vector<base::Uuid>& old, const std::vector<base::Uuid>& now) {
+    if (old.empty() || now.empty()) return {};
+    const auto same = static_cast<size_t>(
+        std::ranges::count_if(old, [&](const auto& id) { return contains(now, id); }));
+    return {same == old.size(), same == 0, same < old.size() && same < now.size()};
+}
+
+/// Partitions may still count on an unregistered id. Only its former disks can vouch for them.
+Kept kept_since_unregistration(const metadata::Image& image, const Registration& r) {
+    const auto& former = image.safeguards().former_log_dirs;
+    if (const auto found = former.find(r.broker.id); found != former.end())
+        return kept(found->second, r.broker.log_dirs);
+    // Below metadata.version 13, only an earlier epoch shows that the disk is not blank.
+    return {.none = r.previous_epoch < 0 && has_replicas(image, r.broker.id)};
 }
 
 /// How a process that starts leaves what it was a part of.
-Shift::Kind leaving(const Broker* old, const Registration& r) {
-    const Kept dirs = old ? kept(*old, r.broker) : Kept{};
-    if (dirs.none) return Shift::leaves_blank;
+Shift::Kind leaving(const metadata::Image& image, const Broker* old, const Registration& r) {
+    const Kept dirs =
+        old ? kept(old->log_dirs, r.broker.log_dirs) : kept_since_unregistration(image, r);
+    // The replaced directory may have had the store, without which lost logs look like empty ones.
+    if (dirs.none || (dirs.replaced && r.previous_epoch < 0)) return Shift::leaves_blank;
     const bool orderly = old && old->epoch == r.previous_epoch && dirs.all;
     return orderly ? Shift::leaves : Shift::leaves_unclean;
 }
@@ -138,7 +151,7 @@ kafka::Outcome<Decision<int64_t>> register_broker(const State& state, Registrati
     broker.fenced = same ? old->fenced : true;
     broker.in_controlled_shutdown = same && old->in_controlled_shutdown;
     broker.cordoned = old && old->cordoned;
-    const auto leaves = leaving(old, r);
+    const auto leaves = leaving(state.image, old, r);
     broker.new_disk = same ? old->new_disk : has_new_disk(old, leaves);
     broker.starting = same ? old->starting : metadata::log_reports_served(state.image);
     Decision<int64_t> d{{}, broker.epoch};
@@ -171,7 +184,8 @@ kafka::Outcome<Decision<std::monostate>> unregister_broker(const State& state, B
     clear_configs(state, id,
                   {config::broker_leaving, config::broker_stop_approved, config::cordoned_log_dirs},
                   d.records);
-    // The defaults depend on how many brokers there are.
+    preserve_safeguards(state, *broker, d.records);
+    // Below metadata.version 13, the defaults depend on how many brokers there are.
     review_partitions(state, d.records);
     return d;
 }

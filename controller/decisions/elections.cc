@@ -265,6 +265,13 @@ Records shift(const State& state, const Shift& shift, size_t most) {
     return out;
 }
 
+bool has_replicas(const metadata::Image& image, BrokerId broker) {
+    for (const auto& [name, topic] : image.topics())
+        for (const auto& p : topic->partitions)
+            if (contains(p->replicas, broker)) return true;
+    return false;
+}
+
 bool leads(const metadata::Image& image, BrokerId broker) {
     for (const auto& [name, topic] : image.topics())
         for (const auto& p : topic->partitions)

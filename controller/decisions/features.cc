@@ -4,10 +4,13 @@
 #include <optional>
 #include <set>
 
+#include "controller/decisions/elections.h"
 #include "controller/decisions/registry_topic.h"
+#include "controller/decisions/shared_defaults.h"
 #include "metadata/broker_flags.h"
 #include "metadata/internal_topics.h"
 #include "metadata/records.h"
+#include "metadata/safeguards.h"
 #include "security/rights/acls.h"
 #include "security/rights/quotas.h"
 
@@ -148,6 +151,10 @@ std::optional<Error> refused_update(const State& state, const std::vector<Quorum
                        ": a lower level needs a downgrade");
     if (kind == unsafe_downgrade) return refused("unsafe downgrades are not supported");
     if (update.feature != metadata::kMetadataVersion) return std::nullopt;
+    if (level < metadata::kLevelWithSafeguards && state.image.shared_configs() != nullptr)
+        if (const auto differences = config_warnings(state.image); !differences.empty())
+            return refused("at level " + std::to_string(level) +
+                           " each node would use its own value again: " + differences.front());
     if (auto why = needs_more_than(level, state); !why.empty()) return refused(std::move(why));
     return std::nullopt;
 }
@@ -172,6 +179,14 @@ std::optional<Error> settle_dependent(const State& state,
                        ": raise that, too");
     records.push_back(metadata::feature_record(dependent, 0));
     return std::nullopt;
+}
+
+void clear_safeguards_on_downgrade(const State& state, Records& records) {
+    if (state.image.safeguards() == metadata::Safeguards{} ||
+        metadata::safeguards_served(*replayed(state, records)))
+        return;
+    records.insert(records.begin(), metadata::safeguards_record({}));
+    review_partitions(state, records);
 }
 
 }  // namespace
@@ -205,6 +220,7 @@ Decision<kafka::UpdateFeaturesResponse> update_features(
           std::pair{metadata::kShareVersion, metadata::kLevelWithGroupProtocols}})
         if (const auto error = settle_dependent(state, request, feature, needed, d.records))
             return refuse(*error);
+    clear_safeguards_on_downgrade(state, d.records);
     if (request.validate_only) d.records.clear();
     return d;
 }

@@ -102,7 +102,13 @@ kafka::Outcome<Replicas> replicas_of(const State& state, const CreatableTopic& t
                                             ? configs.broker_int("default.replication.factor")
                                             : topic.replication_factor);
     if (partitions > partitions_left) return too_many();
-    return placement.place(partitions, replicas, start);
+    auto placed = placement.place(partitions, replicas, start);
+    if (placed || topic.replication_factor != -1 || replicas <= state.image.brokers().size())
+        return placed;
+    return Error{
+        placed.error().code,
+        placed.error().message +
+            " That is default.replication.factor: add a broker, or request fewer replicas."};
 }
 
 /// Name rules, and no topic that this one could be taken for. `others`: created by the same

@@ -184,6 +184,7 @@ void Service::Core::stop_deciding(const Error& why) {
     head_.reset();
     balancing_.reset();
     link_progress_ = {};
+    clocks_ = {};
     const auto& reason = failed_.code != ErrorCode::none ? failed_ : why;
     for (auto& p : std::exchange(pending_, {}))
         for (auto& done : p.done) done(reason, 0);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "controller/decisions/clocks.h"
 #include "controller/decisions/decision.h"
 #include "controller/decisions/link_progress.h"
 #include "controller/decisions/liveness.h"
@@ -62,6 +63,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
         return options_.authorizer;
     }
     Sessions& sessions() { return sessions_; }
+    Clocks& clocks() { return clocks_; }
     /// Of partitions that the client creates and deletes, while active; null: it has none.
     rights::Mutations* mutation_quota(const Requester& client) {
         return mutation_quotas_.of(*head_->quotas(), client, options_.now());
@@ -138,6 +140,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     const base::Uuid raft_cluster_;
     std::shared_ptr<quorum::Quorum> quorum_;
     Sessions sessions_;
+    Clocks clocks_;
     MutationQuotas mutation_quotas_;
     Voters voters_;
     LinkProgress link_progress_;

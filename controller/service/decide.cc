@@ -13,6 +13,7 @@
 #include "controller/decisions/security.h"
 #include "controller/decisions/tokens.h"
 #include "controller/decisions/topics.h"
+#include "controller/service/overview.h"
 #include "controller/service/refusals.h"
 #include "metadata/broker_flags.h"
 #include "metadata/records.h"
@@ -137,6 +138,7 @@ Decided<kafka::ListPartitionReassignmentsResponse> decide(
     auto response = list_reassignments(core.state(), request);
     if (request.balance != kafka::BalanceQuery::none)
         response.balance = core.balancing().status(request.balance == kafka::BalanceQuery::plan);
+    if (request.overview) response.overview = overview_of(core);
     return {{}, std::move(response)};
 }
 

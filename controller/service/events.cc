@@ -1,7 +1,9 @@
 #include "controller/service/events.h"
 
 #include "base/broker_list.h"
+#include "config/shared_options.h"
 #include "controller/decisions/broker_ids.h"
+#include "controller/decisions/shared_defaults.h"
 #include "controller/service/link_events.h"
 #include "metadata/broker_flags.h"
 #include "metadata/partition_state.h"
@@ -66,6 +68,36 @@ void add_flag_changes(const metadata::Delta& delta, const metadata::Image& after
         if (metadata::stop_approved(after, id) && !metadata::stop_approved(*delta.base(), id))
             out.push_back({Event::info, fmt::format("broker {} is approved to stop", id.value)});
     }
+}
+
+void add_shared_default_events(const metadata::Image& before, const metadata::Image& after,
+                               const std::string& cause, Events& out) {
+    if (after.shared_configs() == nullptr || &before.safeguards() == &after.safeguards()) return;
+    const auto logged = config_warnings(before);
+    for (auto& warning : config_warnings(after))
+        if (!contains(logged, warning)) out.push_back({Event::warning, std::move(warning)});
+    if (before.shared_configs() == nullptr) return;
+    for (const auto& option : config::shared_options()) {
+        const auto old = option.value_of(before.shared_configs()->files, after.broker_count());
+        const auto now = option.value_of(after.shared_configs()->files, after.broker_count());
+        if (old != now)
+            out.push_back({Event::info, fmt::format("the cluster's {} changed from {} to {}{}",
+                                                    option.name, old, now, after_colon(cause))});
+    }
+}
+
+/// No election shows this loss: a sole replica leads again whatever it holds.
+void add_lost_sole_replicas(const metadata::Broker* old, const metadata::Broker* now,
+                            const metadata::Image& image, Events& out) {
+    if (now == nullptr || !now->new_disk || (old != nullptr && old->log_dirs == now->log_dirs))
+        return;
+    for (const auto& [topic_name, topic] : image.topics())
+        for (const auto& p : topic->partitions)
+            if (p->replicas == BrokerIds{now->id})
+                out.push_back({Event::warning,
+                               fmt::format("[{}-{} epoch {}] the only replica is on broker {}, "
+                                           "which has a new disk: records on the old disk are lost",
+                                           topic_name, p->index, p->leader_epoch, now->id.value)});
 }
 
 std::optional<Event> election_event(const Partition& old, const Partition& now,
@@ -198,6 +230,9 @@ Events events_of(const metadata::Delta& delta, const metadata::Image& after,
     for (const auto& [id, topic] : delta.removed_topics())
         out.push_back({Event::info, fmt::format("[{}] topic deleted, ID {}{}", topic->name,
                                                 id.to_string(), suffix)});
+    for (const auto id : delta.brokers())
+        add_lost_sole_replicas(delta.base()->broker(id), after.broker(id), after, out);
+    add_shared_default_events(*delta.base(), after, cause, out);
     add_link_events(delta, after, cause, out);
     return out;
 }

@@ -26,6 +26,7 @@
 #include "kafka/messages/report_copies.h"
 #include "kafka/messages/report_load.h"
 #include "kafka/messages/report_logs.h"
+#include "kafka/messages/report_node.h"
 #include "kafka/messages/sync_link.h"
 #include "kafka/messages/unregister_broker.h"
 #include "kafka/messages/update_features.h"
@@ -55,6 +56,7 @@
     X(RemoveRaftVoter)                \
     X(ReportCopies)                   \
     X(ReportLoad)                     \
+    X(ReportNode)                     \
     X(ReportLogs)                     \
     X(SyncLink)                       \
     X(UnregisterBroker)               \

@@ -166,13 +166,15 @@ void DecisionsSim::lose_disk(BrokerId id) {
     Process& process = processes_[id];
     process.log_dir = {3, ++ids_};
     process.crashed = true;
+    // The store may be on another disk, but then it knows which logs are missing.
+    if (image().broker(id) == nullptr) process.clean_epoch = -1;
     for (auto& [tp, data] : data_) {
         const auto it = data.has.find(id);
         if (it == data.has.end()) continue;
         it->second = 0;
-        // Not of one that the controller does not know, nor where nobody else could have anything.
+        // Not where nobody else could have anything.
         const auto* row = image().partition(tp);
-        if (image().broker(id) && row && row->replicas.size() > 1) data.blank.insert(id);
+        if (row && row->replicas.size() > 1) data.blank.insert(id);
     }
 }
 
@@ -226,7 +228,6 @@ void DecisionsSim::unregister() {
     auto outcome = unregister_broker(state(), id);
     if (!outcome) return;
     commit(*std::move(outcome));
-    for (auto& [tp, data] : data_) data.blank.erase(id);  // nobody remembers its disk
 }
 
 void DecisionsSim::change_topics() {

@@ -5,6 +5,7 @@
 #include "kafka/messages/broker_registration.h"
 #include "kafka/messages/report_load.h"
 #include "kafka/messages/report_logs.h"
+#include "kafka/messages/report_node.h"
 #include "kafka/messages/unregister_broker.h"
 
 namespace kafka {
@@ -23,5 +24,7 @@ MOLDAU_WIRE(ReportLogsRequest);
 MOLDAU_WIRE(ReportLogsResponse);
 MOLDAU_WIRE(ReportLoadRequest);
 MOLDAU_WIRE(ReportLoadResponse);
+MOLDAU_WIRE(ReportNodeRequest);
+MOLDAU_WIRE(ReportNodeResponse);
 
 }  // namespace kafka

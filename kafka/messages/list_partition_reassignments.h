@@ -6,11 +6,13 @@
 
 #include "kafka/messages/balance.h"
 #include "kafka/messages/common.h"
+#include "kafka/messages/overview.h"
 
 namespace kafka {
 
-/// The tag of Moldau's own fields, far above those that Kafka assigns.
+/// The tags of Moldau's own fields, far above those that Kafka assigns.
 inline constexpr uint32_t balance_tag = 10'000;
+inline constexpr uint32_t overview_tag = 10'001;
 
 /// Lists the moves of partitions that are under way (KIP-455).
 struct ListPartitionReassignmentsRequest {
@@ -19,11 +21,13 @@ struct ListPartitionReassignmentsRequest {
     int32_t timeout_ms = 60000;
     std::optional<std::vector<TopicPartitionIndexes>> topics;  // null: all
     int8_t balance = BalanceQuery::none;
+    bool overview = false;
 
     static void fields(auto& m, auto& f) {
         f("timeout_ms", m.timeout_ms);
         f("topics", m.topics);
         f.tag(balance_tag, "balance", m.balance, since(0));
+        f.tag(overview_tag, "overview", m.overview, since(0));
     }
     bool operator==(const ListPartitionReassignmentsRequest&) const = default;
 };
@@ -62,6 +66,7 @@ struct ListPartitionReassignmentsResponse {
     std::optional<std::string> error_message = "";
     std::vector<OngoingTopicReassignment> topics;
     BalanceStatus balance;  // only if the request has `balance`
+    Overview overview;
 
     static void fields(auto& m, auto& f) {
         f("throttle_time_ms", m.throttle_time_ms);
@@ -69,6 +74,7 @@ struct ListPartitionReassignmentsResponse {
         f("error_message", m.error_message);
         f("topics", m.topics);
         f.tag(balance_tag, "balance", m.balance, since(0));
+        f.tag(overview_tag, "overview", m.overview, since(0));
     }
     bool operator==(const ListPartitionReassignmentsResponse&) const = default;
 };

@@ -1,0 +1,53 @@
+#include "broker/membership/node_reporter.h"
+
+#include "config/shared_options.h"
+#include "io/trusted_clock.h"
+
+namespace broker {
+
+namespace {
+
+constexpr std::chrono::milliseconds kNodeReportInterval{2000};
+constexpr std::chrono::milliseconds kNodeReportBackoff{100};
+
+}  // namespace
+
+NodeReporter::NodeReporter(io::Shard& home, ControllerLink& link, const Settings& settings,
+                           const base::Uuid& disk)
+    : home_(home),
+      link_(link),
+      request_{.node_id = settings.id.value, .disk = disk, .is_broker = settings.cluster.broker} {
+    for (const auto& [name, value] : config::shared_entries(settings.static_configs))
+        request_.options.push_back({name, value});
+    send();
+}
+
+void NodeReporter::stop() {
+    stopped_ = true;
+    timer_.reset();
+}
+
+void NodeReporter::send() {
+    request_.wall_clock_ms = io::wall_clock();
+    link_.ask(request_, kNodeReportInterval, home_,
+              [this](const Response& response) { receive(response); });
+}
+
+void NodeReporter::receive(const Response& outcome) {
+    if (stopped_) return;
+    const auto code = outcome ? outcome->response.error_code : outcome.error().code;
+    if (code == kafka::ErrorCode::none) {
+        // A new controller has heard few clocks at first.
+        if (outcome->response.by_majority || !had_majority_)
+            io::set_cluster_time(outcome->response.cluster_time_ms);
+        had_majority_ = had_majority_ || outcome->response.by_majority;
+    } else if (!kafka::retriable(code)) {
+        io::set_cluster_time(std::nullopt);
+        had_majority_ = false;
+    }
+    has_reported_ = has_reported_ || !kafka::retriable(code);
+    timer_ =
+        home_.after(has_reported_ ? kNodeReportInterval : kNodeReportBackoff, [this] { send(); });
+}
+
+}  // namespace broker

@@ -1,0 +1,35 @@
+#pragma once
+#include <memory>
+
+#include "broker/membership/controller_link.h"
+#include "broker/settings.h"
+#include "kafka/messages/report_node.h"
+
+namespace broker {
+
+/// Periodically reports this node's clock and shared options to the controller, and passes the
+/// cluster's time to io::trusted_clock. Lives on the home shard, until the link has stopped.
+class NodeReporter {
+  public:
+    NodeReporter(io::Shard& home, ControllerLink&, const Settings&, const base::Uuid& disk);
+
+    /// Whether a controller has responded. One of an older release rejects the report.
+    bool has_reported() const { return has_reported_; }
+    void stop();
+
+  private:
+    using Response = kafka::Outcome<controller::Service::Answered<kafka::ReportNodeResponse>>;
+
+    void send();
+    void receive(const Response&);
+
+    io::Shard& home_;
+    ControllerLink& link_;
+    kafka::ReportNodeRequest request_;
+    std::unique_ptr<io::Timer> timer_;
+    bool has_reported_ = false;
+    bool had_majority_ = false;
+    bool stopped_ = false;
+};
+
+}  // namespace broker

@@ -1,0 +1,40 @@
+#include "controller/decisions/clocks.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "base/check.h"
+#include "base/trusted_time.h"
+
+namespace controller {
+
+void Clocks::report(base::BrokerId id, base::TimestampMs wall, base::InstantMs now) {
+    std::erase_if(readings_, [&](const auto& node) { return now - node.second.at > max_age_ms; });
+    readings_[id] = {std::clamp<base::TimestampMs>(wall, 0, INT64_MAX / 4) - now, now};
+}
+
+Clocks::ClusterTime Clocks::cluster_time(size_t nodes, base::InstantMs now) const {
+    CHECK(!readings_.empty());
+    std::vector<base::TimestampMs> offsets;
+    offsets.reserve(readings_.size());
+    for (const auto& [id, reading] : readings_) offsets.push_back(reading.offset);
+    std::ranges::sort(offsets);
+    const bool by_majority = 2 * offsets.size() > nodes;
+    return {now + offsets[by_majority ? (offsets.size() - 1) / 2 : 0], by_majority};
+}
+
+std::vector<std::string> Clocks::problems(size_t nodes) const {
+    std::vector<std::string> out;
+    if (readings_.empty()) return out;
+    const base::TimestampMs cluster_offset = cluster_time(nodes, 0).time;
+    for (const auto& [id, reading] : readings_) {
+        const auto ahead = reading.offset - cluster_offset;
+        if (std::abs(ahead) <= base::TrustedTime::small_jump_ms) continue;
+        out.push_back("the clock of node " + std::to_string(id.value) + " is " +
+                      std::to_string((std::abs(ahead) + 500) / 1000) +
+                      (ahead > 0 ? " s ahead of" : " s behind") + " the cluster's");
+    }
+    return out;
+}
+
+}  // namespace controller

@@ -1,0 +1,186 @@
+#include "controller/decisions/shared_defaults.h"
+
+#include <map>
+#include <optional>
+#include <set>
+
+#include "base/broker_list.h"
+#include "config/shared_options.h"
+#include "controller/decisions/elections.h"
+#include "metadata/features.h"
+#include "metadata/records.h"
+
+namespace controller {
+
+namespace {
+
+using base::BrokerId;
+using config::Configs;
+using config::SharedOption;
+using metadata::NodeFile;
+using metadata::Safeguards;
+
+/// The nodes by their entries for an option. A dedicated controller counts only if it sets it.
+std::map<Configs, BrokerIds> nodes_by_entries(const Safeguards& safeguards,
+                                              const SharedOption& option) {
+    std::map<Configs, BrokerIds> nodes;
+    for (const auto& [id, file] : safeguards.files)
+        if (auto entries = option.entries_in(file.options); file.is_broker || !entries.empty())
+            nodes[std::move(entries)].push_back(id);
+    return nodes;
+}
+
+Configs safer_entries(const SharedOption& option, const Configs& a, const Configs& b,
+                      size_t brokers) {
+    if (a == b) return a;
+    const auto value_a = option.value_of(a, brokers), value_b = option.value_of(b, brokers);
+    const auto safer = option.safer_value(value_a, value_b);
+    if (safer == value_a) return a;
+    return safer == value_b ? b : Configs{{std::string(option.name), safer}};
+}
+
+BrokerIds unreported_brokers(const metadata::Image& image, const Safeguards& safeguards) {
+    BrokerIds ids;
+    for (const auto& [id, broker] : image.brokers())
+        if (!safeguards.files.contains(id)) ids.push_back(id);
+    return ids;
+}
+
+std::set<std::string_view> edited_options(const Safeguards& before, BrokerId id,
+                                          const NodeFile& file) {
+    std::set<std::string_view> edited;
+    const auto old = before.files.find(id);
+    if (old == before.files.end() || old->second.disk != file.disk) return edited;
+    for (const auto& option : config::shared_options())
+        if (option.entries_in(old->second.options) != option.entries_in(file.options))
+            edited.insert(option.name);
+    return edited;
+}
+
+Configs settled_defaults(const Safeguards& safeguards, const std::set<std::string_view>& may_fall,
+                         size_t brokers) {
+    Configs defaults;
+    for (const auto& option : config::shared_options()) {
+        std::optional<Configs> safest;
+        if (safeguards.defaults && !may_fall.contains(option.name))
+            safest = option.entries_in(*safeguards.defaults);
+        for (const auto& [entries, nodes] : nodes_by_entries(safeguards, option))
+            safest = safer_entries(option, safest.value_or(entries), entries, brokers);
+        if (safest) defaults.merge(*safest);
+    }
+    return defaults;
+}
+
+/// The value that topics inherit. The image must have shared configs.
+std::string shared_value(const metadata::Image& image, const SharedOption& option) {
+    for (const Configs* dynamic : {&image.shared_configs()->overrides, &image.cluster_configs()})
+        if (const auto found = dynamic->find(option.name); found != dynamic->end())
+            return found->second;
+    return option.value_of(image.shared_configs()->files, image.broker_count());
+}
+
+bool is_less_safe(const SharedOption& option, const std::string& value, const std::string& other) {
+    return option.safer_value(value, other) != value;
+}
+
+std::string setting_text(const SharedOption& option, const std::string& value) {
+    return std::string(option.name) + "=" + (value.empty() ? "\"\"" : value);
+}
+
+void add_file_warnings(const metadata::Image& image, const SharedOption& option,
+                       std::vector<std::string>& out) {
+    if (image.cluster_configs().contains(option.name)) return;  // it overrides every file
+    const auto applied = option.value_of(image.shared_configs()->files, image.broker_count());
+    const auto groups = nodes_by_entries(image.safeguards(), option);
+    for (const auto& [entries, nodes] : groups) {
+        const auto value = option.value_of(entries, image.broker_count());
+        if (!is_less_safe(option, value, applied)) continue;
+        out.push_back((nodes.size() == 1 ? "node " : "nodes ") + base::broker_list(nodes) + ": " +
+                      setting_text(option, value) + (entries.empty() ? " (the default)" : "") +
+                      " does not apply, because the cluster keeps the safer " +
+                      setting_text(option, applied) +
+                      (groups.size() > 1
+                           ? ". Give all nodes the same value"
+                           : " of nodes that have left. Edit the option in every node's file"));
+    }
+}
+
+void add_override_warnings(const metadata::Image& image, const SharedOption& option,
+                           std::vector<std::string>& out) {
+    const auto applied = shared_value(image, option);
+    for (const auto& [id, broker] : image.brokers()) {
+        const Configs& own = image.broker_configs(id);
+        const auto found = own.find(option.name);
+        if (found == own.end() || !is_less_safe(option, found->second, applied)) continue;
+        out.push_back("broker " + std::to_string(id.value) + ": the dynamic " +
+                      setting_text(option, found->second) +
+                      " does not apply, because the cluster keeps the safer " +
+                      setting_text(option, applied) +
+                      ". To change it for all: moldau broker alter --all");
+    }
+}
+
+}  // namespace
+
+Records report_file(const State& state, BrokerId id, const NodeFile& file,
+                    const IsPresent& is_present) {
+    const metadata::Image& image = state.image;
+    if (!metadata::safeguards_served(image)) return {};
+    const Safeguards& before = image.safeguards();
+    Safeguards next = before;
+    std::erase_if(next.files, [&](const auto& node) {
+        return image.broker(node.first) == nullptr && !is_present(node.first, node.second);
+    });
+    next.files[id] = file;
+    const bool all_reported =
+        (file.is_broker || !image.brokers().empty()) && unreported_brokers(image, next).empty();
+    if (all_reported)
+        next.defaults =
+            settled_defaults(next, edited_options(before, id, file), image.broker_count());
+    else if (next.defaults) next.defaults = settled_defaults(next, {}, image.broker_count());
+    if (next == before) return {};
+    Records records{metadata::safeguards_record(next)};
+    if (next.defaults != before.defaults) review_partitions(state, records);
+    return records;
+}
+
+void preserve_safeguards(const State& state, const metadata::Broker& unregistered,
+                         Records& records) {
+    const metadata::Image& image = state.image;
+    if (!metadata::safeguards_served(image)) return;
+    Safeguards next = image.safeguards();
+    next.max_brokers = image.broker_count();
+    next.files.erase(unregistered.id);
+    next.former_log_dirs[unregistered.id] = unregistered.log_dirs;
+    std::erase_if(next.former_log_dirs,
+                  [&](const auto& former) { return !has_replicas(image, former.first); });
+    records.push_back(metadata::safeguards_record(next));
+
+    // With dynamic configs of single brokers, the safest value may have been this broker's.
+    const auto after = replayed(state, records);
+    if (image.shared_configs() == nullptr || after->brokers().empty()) return;
+    for (const auto& option : config::shared_options())
+        if (const auto value = shared_value(image, option);
+            is_less_safe(option, shared_value(*after, option), value))
+            records.push_back(metadata::broker_config_record(after->brokers().begin()->key,
+                                                             std::string(option.name), value));
+}
+
+std::vector<std::string> config_warnings(const metadata::Image& image) {
+    std::vector<std::string> warnings;
+    if (image.shared_configs() == nullptr) {
+        const auto awaited = unreported_brokers(image, image.safeguards());
+        if (metadata::safeguards_served(image) && !awaited.empty())
+            warnings.push_back(
+                "each node uses its own retention and replication defaults until brokers " +
+                base::broker_list(awaited) + " have reported theirs, or are unregistered");
+        return warnings;
+    }
+    for (const auto& option : config::shared_options()) {
+        add_file_warnings(image, option, warnings);
+        add_override_warnings(image, option, warnings);
+    }
+    return warnings;
+}
+
+}  // namespace controller

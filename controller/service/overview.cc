@@ -1,0 +1,70 @@
+// The nodes' reports, and the overview that shows them.
+#include "controller/service/overview.h"
+
+#include <set>
+
+#include "config/shared_options.h"
+#include "controller/decisions/shared_defaults.h"
+#include "controller/service/decide.h"
+#include "metadata/internal_topics.h"
+#include "metadata/partition_state.h"
+
+namespace controller {
+
+namespace {
+
+/// The nodes whose clocks are expected: voters, and brokers in service.
+size_t expected_clocks(Service::Core& core) {
+    std::set<int32_t> ids;
+    for (const auto& [member, address] : core.quorum().raft().configuration().voters)
+        ids.insert(member.id);
+    for (const auto& [id, broker] : core.head()->brokers())
+        if (!broker->fenced) ids.insert(id.value);
+    return ids.size();
+}
+
+}  // namespace
+
+Decided<kafka::ReportNodeResponse> decide(Service::Core& core,
+                                          const kafka::ReportNodeRequest& request) {
+    Decided<kafka::ReportNodeResponse> out;
+    out.unconfirmed = true;
+    const base::BrokerId id{request.node_id};
+    core.clocks().report(base::BrokerId{core.self().id}, core.wall_clock(), core.now());
+    core.clocks().report(id, request.wall_clock_ms, core.now());
+    const auto cluster = core.clocks().cluster_time(expected_clocks(core), core.now());
+    out.response = {.cluster_time_ms = cluster.time, .by_majority = cluster.by_majority};
+
+    const auto& members = core.quorum().raft().configuration();
+    // A node that was removed or replaced may still be running.
+    if (members.find_id(request.node_id) != raft::Member{request.node_id, request.disk}) return out;
+    config::Configs options;
+    for (const auto& option : request.options) options[option.name] = option.value;
+    out.records = report_file(
+        core.state(), id, {request.disk, request.is_broker, config::shared_entries(options)},
+        [&](base::BrokerId other, const metadata::NodeFile& file) {
+            return file.is_broker ? core.clocks().has_reported(other) : members.has_id(other.value);
+        });
+    out.cause = "configuration of node " + std::to_string(id.value);
+    return out;
+}
+
+kafka::Overview overview_of(Service::Core& core) {
+    using metadata::plain_ids;
+    const State state = core.state();
+    const metadata::PartitionStates states(state.image, state.static_configs);
+    kafka::Overview out{.present = true,
+                        .config_warnings = config_warnings(state.image),
+                        .clock_problems = core.clocks().problems(expected_clocks(core))};
+    for (const auto& [name, topic] : state.image.topics()) {
+        out.topics.push_back(
+            {name, metadata::topic_policy(*topic).listed_as_internal, states.min_isr(*topic), {}});
+        for (const auto& p : topic->partitions)
+            out.topics.back().partitions.push_back(
+                {p->leader.value, plain_ids(p->replicas), plain_ids(p->isr),
+                 plain_ids(metadata::unavailable_replicas(state.image, *p))});
+    }
+    return out;
+}
+
+}  // namespace controller
