@@ -6,6 +6,7 @@
 #include "cli/cluster/balance_view.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/describe.h"
+#include "cli/cluster/overview.h"
 
 namespace cli {
 namespace {
@@ -99,7 +100,7 @@ base::Status wait_until_empty(const Common& common, std::optional<Deadline> end,
     BalanceWatch watch;
     const auto poll = [&](KafkaClient& client) -> base::Result<Left> {
         ASSIGN_OR_RETURN(const auto status, balance_status(client));
-        ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+        ASSIGN_OR_RETURN(const auto metadata, complete_metadata(client));
         return watch.until_empty(brokers, replicas_on(brokers, metadata), status,
                                  std::chrono::steady_clock::now());
     };

@@ -190,6 +190,7 @@ std::vector<std::string> Health::problems() const {
         out.push_back(named("controller", "controllers", unheard,
                             " has no contact with the active controller",
                             " have no contact with the active controller"));
+    out.insert(out.end(), clock_problems.begin(), clock_problems.end());
     if (!unread.empty()) out.push_back("the topics can't be read: " + unread);
     if (!offline_logs.empty()) {
         std::vector<std::string> names;
@@ -228,6 +229,9 @@ std::vector<std::string> Health::what_to_do() const {
         out.emplace_back(
             "A replica is offline when its log can't be opened, has failed or has a corrupt "
             "segment. Its broker's log has the cause.");
+    if (!clock_problems.empty())
+        out.emplace_back(
+            "Synchronize the clocks. Until then, nothing expires ahead of the cluster's time.");
     if (controller && !leaderless.empty()) out.push_back(how_to_get_leaders(*this));
     if (!unheard.empty()) out.emplace_back("To see more: moldau controller status");
     if (!missing().empty()) out.emplace_back("To see more: moldau broker list");
@@ -306,6 +310,7 @@ nlohmann::ordered_json Health::json() const {
             {"offline_partitions", leaderless},
             {"offline_replicas", replicas},
             {"certificate_warnings", certificate_warnings},
+            {"config_warnings", config_warnings},
             {"problems", problems()},
             {"what_to_do", what_to_do()},
             {"notes", notes()}};

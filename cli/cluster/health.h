@@ -37,7 +37,8 @@ struct Health {
     std::vector<int32_t> cut_off;  // brokers that answer, and know of no controller though one is
     std::vector<int32_t> mixed;    // brokers whose controller listener takes plain text besides TLS
     std::vector<int32_t> unheard;  // controllers that the active one does not hear
-    std::set<std::string> certificate_warnings;  // "broker 0, listener SSL: …"
+    std::set<std::string> certificate_warnings;                // "broker 0, listener SSL: …"
+    std::vector<std::string> config_warnings, clock_problems;  // in the controller's words
     std::string unread;  // why it could not be asked for topics; empty: it was
     size_t topics = 0;
     size_t partitions = 0;

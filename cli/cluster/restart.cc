@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/contains.h"
+#include "cli/cluster/overview.h"
 #include "cli/terminal/output.h"
 #include "metadata/restart_rule.h"
 
@@ -89,9 +90,9 @@ RestartCheck restart_check(int32_t broker, const kafka::MetadataResponse& metada
 }
 
 base::Result<RestartCheck> restart_check(KafkaClient& client, int32_t broker) {
-    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
-    ASSIGN_OR_RETURN(const MinIsr min_isr, min_isr_of(client, topics_on(broker, metadata)));
-    return restart_check(broker, metadata, min_isr);
+    ASSIGN_OR_RETURN(auto overview, cluster_overview(client));
+    RETURN_IF_ERROR(overview.load_min_isr(client, topics_on(broker, overview.metadata)));
+    return restart_check(broker, overview.metadata, overview.min_isr);
 }
 
 }  // namespace cli

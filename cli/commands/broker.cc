@@ -6,6 +6,7 @@
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/log_dirs.h"
+#include "cli/cluster/overview.h"
 #include "cli/cluster/quorum.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
@@ -163,7 +164,7 @@ struct BrokerUnregister {
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         ASSIGN_OR_RETURN(const auto metadata,
-                         client.retry([&] { return client.metadata(std::nullopt); }));
+                         client.retry([&] { return complete_metadata(client); }));
         const int64_t replicas = replicas_on({id}, metadata);
         RETURN_IF_ERROR(client.retry([&] { return unregister_broker(client, id); }));
         if (common.format == Format::json)

@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/health.h"
+#include "cli/cluster/overview.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 
@@ -22,16 +23,20 @@ struct ClusterStatus {
                          read_access(common.command_config, common.properties));
         const Survey survey =
             cli::survey(named, access, common.timeout() * 2 / 5);  // twice, at most
-        MinIsr needed;
+        ClusterOverview overview;
         BalanceStatus balance;
-        const auto metadata = read_topics(survey, access, deadline, needed, balance);
-        const Health health = health_of(survey, metadata, needed, balance);
+        const auto metadata = read_topics(survey, access, deadline, overview, balance);
+        Health health = health_of(survey, metadata, overview.min_isr, balance);
+        health.config_warnings = overview.config_warnings;
+        health.clock_problems = overview.clock_problems;
         if (common.format == Format::json) print_json(health.json());
         else std::printf("%s\n", health.line(has_colour(STDOUT_FILENO)).c_str());
         std::fflush(stdout);  // the verdict stays first where both streams go into one pipe
         for (const std::string& note : health.notes())
             std::fprintf(stderr, "note: %s\n", note.c_str());
         for (const std::string& warning : health.certificate_warnings)
+            std::fprintf(stderr, "warning: %s\n", warning.c_str());
+        for (const std::string& warning : health.config_warnings)
             std::fprintf(stderr, "warning: %s\n", warning.c_str());
         return outcome(health);
     }
@@ -47,22 +52,29 @@ struct ClusterStatus {
     /// From the broker that knows most.
     static base::Result<kafka::MetadataResponse> read_topics(const Survey& survey,
                                                              const Access& access,
-                                                             Deadline deadline, MinIsr& needed,
+                                                             Deadline deadline,
+                                                             ClusterOverview& overview,
                                                              BalanceStatus& balance) {
         const Witness* best = survey.best();
         if (best == nullptr) return base::unavailable("no broker answers");
         ASSIGN_OR_RETURN(KafkaClient client,
                          KafkaClient::connect(best->address.text(), access, deadline));
         if (best->quorum) balance = balance_status_or_empty(client, kafka::BalanceQuery::plan);
-        ASSIGN_OR_RETURN(auto metadata,
-                         client.retry([&] { return client.metadata(std::nullopt); }));
+        if (best->quorum || !best->quorum_known) {
+            ASSIGN_OR_RETURN(overview,
+                             client.retry([&] { return cluster_overview(client, false); }));
+        } else {
+            ASSIGN_OR_RETURN(overview.metadata,
+                             client.retry([&] { return client.metadata(std::nullopt); }));
+        }
+        auto& metadata = overview.metadata;
         remove_pending_copies(balance, metadata);
         // A move may have begun since the status was read.
         if (!balance.state.empty() && !topics_out_of_sync(metadata).empty())
             remove_pending_copies(balance_status_or_empty(client, kafka::BalanceQuery::plan),
                                   metadata);
-        ASSIGN_OR_RETURN(
-            needed, client.retry([&] { return min_isr_of(client, topics_out_of_sync(metadata)); }));
+        RETURN_IF_ERROR(client.retry(
+            [&] { return overview.load_min_isr(client, topics_out_of_sync(metadata)); }));
         return metadata;
     }
 };

@@ -4,6 +4,7 @@
 #include "cli/cluster/balance_wait.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/describe.h"
+#include "cli/cluster/overview.h"
 #include "cli/commands/options.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
@@ -57,7 +58,7 @@ struct ClusterResize {
         }
         // Calling a removal off needs no balancer.
         if (!out.leaving.empty()) RETURN_IF_ERROR(require_balancer_on(status));
-        ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+        ASSIGN_OR_RETURN(const auto metadata, complete_metadata(client));
         out.replicas = replicas_on(out.leaving, metadata);
         RETURN_IF_ERROR(set_leaving(client, out.leaving, out.staying, dry_run));
         return out;

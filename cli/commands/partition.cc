@@ -1,7 +1,10 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "base/contains.h"
 #include "cli/client/kafka_client.h"
+#include "cli/cluster/overview.h"
+#include "cli/commands/offset_changes.h"
 #include "cli/partitions/elect.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
@@ -14,6 +17,7 @@ struct Elect {
     std::string topic;
     std::vector<int32_t> partitions;
     bool unclean = false;
+    bool dry_run = false;
 
     base::Status run() const {
         if (topic.empty() && !partitions.empty())
@@ -22,6 +26,7 @@ struct Elect {
             return base::invalid("--unclean may lose records\nName the topic.");
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         ASSIGN_OR_RETURN(const auto which, wanted(client));
+        if (dry_run) return preview(client);
         const Election how = unclean ? Election::unclean : Election::preferred;
         ASSIGN_OR_RETURN(const auto elected,
                          client.retry([&] { return elect_leaders(client, which, how); }));
@@ -39,6 +44,35 @@ struct Elect {
         return base::ok();
     }
 
+    /// The selected partitions that have no leader, and the replicas that an election would ignore.
+    base::Status preview(KafkaClient& client) const {
+        ASSIGN_OR_RETURN(const auto metadata,
+                         client.retry([&] { return complete_metadata(client); }));
+        auto json = Json::array();
+        Table table({"TOPIC", "P", "CANDIDATES", "UNAVAILABLE"});
+        for (const auto& t : metadata.topics)
+            for (const auto& p : t.partitions) {
+                const bool selected =
+                    t.name == topic &&
+                    (partitions.empty() || base::contains(partitions, p.partition_index));
+                if (!selected || p.leader_id >= 0) continue;
+                auto candidates = p.replica_nodes;
+                std::erase_if(candidates,
+                              [&](int32_t id) { return base::contains(p.offline_replicas, id); });
+                const std::string name = t.name.value_or("");
+                json.push_back({{"topic", name},
+                                {"partition", p.partition_index},
+                                {"candidates", candidates},
+                                {"unavailable", p.offline_replicas}});
+                table.add({name, std::to_string(p.partition_index), joined(candidates),
+                           joined(p.offline_replicas)});
+            }
+        if (common.format == Format::json) print_json(json);
+        else if (json.empty()) std::puts("every partition has a leader already");
+        else table.print();
+        return finish_dry_run({});
+    }
+
     base::Result<ElectionScope> wanted(KafkaClient& client) const {
         if (topic.empty()) return ElectionScope{};
         ElectionScope out(std::in_place);
@@ -47,9 +81,10 @@ struct Elect {
         of_topic.partitions = partitions;
         if (!partitions.empty()) return out;
         ASSIGN_OR_RETURN(const auto answer,
-                         client.retry([&] { return client.metadata(std::vector{topic}); }));
+                         client.retry([&] { return complete_metadata(client); }));
         for (const auto& t : answer.topics)
-            for (const auto& p : t.partitions) of_topic.partitions.push_back(p.partition_index);
+            if (t.name == topic)
+                for (const auto& p : t.partitions) of_topic.partitions.push_back(p.partition_index);
         if (of_topic.partitions.empty())
             return base::not_found("there is no topic '" + topic +
                                    "'\nTo see all: moldau topic list");
@@ -74,6 +109,10 @@ void add_partition(CLI::App& app, Chosen& chosen) {
     elect->add_flag("--unclean", elect_options->unclean,
                     "Where a partition has no leader, elect the longest log in service: records "
                     "that it lacks are lost");
+    elect
+        ->add_flag("--dry-run", elect_options->dry_run,
+                   "Only show those partitions, and which of their replicas are unavailable")
+        ->needs("--unclean");
 }
 
 }  // namespace cli

@@ -5,6 +5,7 @@
 #include "cli/cluster/alter_configs.h"
 #include "cli/cluster/topics.h"
 #include "cli/commands/config_changes.h"
+#include "cli/commands/offset_changes.h"
 #include "cli/commands/topic_selection.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
@@ -73,12 +74,14 @@ struct Delete {
     TopicSelection selection;
     bool if_exists = false;
     bool yes = false;
+    bool dry_run = false;
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         auto names = selection.expand(client);
         if (if_exists && absl::IsNotFound(names.status())) names = std::vector<std::string>();
         RETURN_IF_ERROR(names.status());
+        if (dry_run) return preview(client, *names);
         if (selection.are_patterns && !yes && !names->empty()) {
             RETURN_IF_ERROR(approve(*names));
             client.set_deadline(common.deadline());  // the prompt may outlast --timeout
@@ -95,6 +98,28 @@ struct Delete {
             outcomes.print(common.format, "deleted", if_exists ? "missing" : nullptr,
                            "does not exist");
         return status;
+    }
+
+    base::Status preview(KafkaClient& client, const std::vector<std::string>& names) const {
+        const std::set<std::string> distinct(names.begin(), names.end());
+        ASSIGN_OR_RETURN(const auto topics, if_exists ? existing_topics(client, distinct)
+                                                      : find_topics(client, names));
+        ASSIGN_OR_RETURN(auto partitions, select_partitions(topics));
+        ASSIGN_OR_RETURN(const auto listing,
+                         list_available_offsets(client, {.partitions = std::move(partitions)}));
+        auto rows = Json::array();
+        const auto add_row = [&](const TopicPartition& partition, const Json& start,
+                                 const Json& end) {
+            rows.push_back({{"topic", partition.first},
+                            {"partition", partition.second},
+                            {"start", start},
+                            {"end", end}});
+        };
+        for (const auto& [partition, found] : listing.resolved)
+            add_row(partition, found.range.start, found.range.end);
+        for (const auto& [partition, reason] : listing.errors) add_row(partition, Json(), Json());
+        print_partition_rows(common.format, {"TOPIC", "P", "START", "END"}, rows);
+        return finish_dry_run(listing);
     }
 
     static base::Status approve(const std::vector<std::string>& names) {
@@ -135,6 +160,8 @@ void add_topic(CLI::App& app, Chosen& chosen) {
         add_client_command<Delete>(*topic, chosen, "delete", "Delete topics");
     remove_options->selection.add_options(*remove)->required();
     remove->add_flag("--if-exists", remove_options->if_exists, "Skip topics that don't exist");
+    remove->add_flag("--dry-run", remove_options->dry_run,
+                     "Only show the offsets that would be deleted");
     remove->add_flag("-y,--yes", remove_options->yes,
                      "Delete what --regex matches without a prompt");
 }

@@ -5,6 +5,7 @@
 #include "cli/cluster/balance.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/look.h"
+#include "cli/cluster/overview.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 
@@ -44,7 +45,7 @@ struct WaitIsr {
     }
 
     static base::Result<Left> missing(KafkaClient& client) {
-        ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+        ASSIGN_OR_RETURN(const auto metadata, complete_metadata(client));
         const auto [all, behind] = count(metadata, [](const Partition& p) {
             return p.leader_id < 0 || p.isr_nodes.size() < p.replica_nodes.size();
         });
@@ -81,9 +82,9 @@ struct WaitReady {
             return Left{std::to_string(active) + " of " + counted(wanted, "broker") +
                             (active == 1 ? " is" : " are") + " in service",
                         percent_without(wanted - active, wanted)};
-        ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+        ASSIGN_OR_RETURN(const auto overview, cluster_overview(client, false));
         const auto [all, leaderless] =
-            count(metadata, [](const Partition& p) { return p.leader_id < 0; });
+            count(overview.metadata, [](const Partition& p) { return p.leader_id < 0; });
         if (leaderless == 0) return Left{};
         return Left{counted(leaderless, "partition") + " of " + std::to_string(all) +
                         (leaderless == 1 ? " has" : " have") + " no leader",

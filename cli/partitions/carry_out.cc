@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "cli/cluster/look.h"
+#include "cli/cluster/overview.h"
 #include "cli/partitions/reassign.h"
 
 namespace cli {
@@ -18,7 +19,7 @@ base::Result<std::vector<Alteration>> begin(KafkaClient& client, const Moves& mo
                                             std::optional<int64_t> throttle) {
     std::vector<Alteration> set;
     if (throttle) {
-        ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+        ASSIGN_OR_RETURN(const auto metadata, complete_metadata(client));
         ASSIGN_OR_RETURN(set, set_throttle(client, moves, metadata, *throttle));
     }
     std::vector<Wanted> wanted;

@@ -7,6 +7,7 @@
 #include "base/contains.h"
 #include "cli/cluster/balance.h"
 #include "cli/cluster/describe.h"
+#include "cli/cluster/overview.h"
 #include "cli/partitions/disks.h"
 #include "kafka/messages/alter_partition_reassignments.h"
 #include "kafka/messages/list_partition_reassignments.h"
@@ -37,7 +38,7 @@ const Partition* find(const kafka::MetadataResponse& metadata, const std::string
 
 base::Status fill_in(KafkaClient& client, std::vector<Moving>& moves) {
     if (moves.empty()) return base::ok();
-    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+    ASSIGN_OR_RETURN(const auto metadata, complete_metadata(client));
     DisksOfBrokers disks(client);
     const auto size = [&](const Moving& m, int32_t broker) {
         return disks.size(broker, m.topic, m.partition);
@@ -150,9 +151,9 @@ base::Result<kafka::MetadataResponse> settle(const kafka::MetadataResponse& befo
 
 base::Result<kafka::MetadataResponse> settled_metadata(KafkaClient& client) {
     ASSIGN_OR_RETURN(const auto balance, balance_status_if_any(client));
-    ASSIGN_OR_RETURN(const auto before, client.metadata(std::nullopt));
+    ASSIGN_OR_RETURN(const auto before, complete_metadata(client));
     ASSIGN_OR_RETURN(const auto moves, moves_under_way(client, false));
-    ASSIGN_OR_RETURN(auto after, client.metadata(std::nullopt));
+    ASSIGN_OR_RETURN(auto after, complete_metadata(client));
     std::erase_if(after.brokers, [&](const auto& b) {
         return is_closed_state(balance_state_of(balance, b.node_id));
     });

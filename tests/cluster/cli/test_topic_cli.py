@@ -9,6 +9,15 @@ def topic_names(cluster, *arguments):
     return [t["topic"] for t in cluster("topic", "list", "-o", "json", *arguments).json]
 
 
+def test_a_dry_run_of_delete_shows_the_offsets_and_keeps_them(running):
+    running("topic", "create", "previewed", "-p", 1)
+    running.produce("previewed", ["a", "b"])
+    plan = running("topic", "delete", "previewed", "absent", "--if-exists", "--dry-run", "-o", "json")
+    assert plan.json == [{"topic": "previewed", "partition": 0, "start": 0, "end": 2}]
+    assert running("topic", "delete", "--regex", "absent.*", "--if-exists", "--dry-run", "-o", "json").json == []
+    running("topic", "delete", "previewed")
+
+
 def test_create_describe_delete(running):
     created = running("topic", "create", "orders", "-p", 3, "-c", "retention.ms=1000000")
     assert created.out == "created orders\n"

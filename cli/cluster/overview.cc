@@ -1,0 +1,73 @@
+#include "cli/cluster/overview.h"
+
+#include <mutex>
+
+#include "cli/terminal/prompt.h"
+#include "kafka/messages/list_partition_reassignments.h"
+
+namespace cli {
+
+namespace {
+
+kafka::MetadataResponse::MetadataResponseTopic as_metadata(kafka::Overview::Topic topic) {
+    kafka::MetadataResponse::MetadataResponseTopic out{.name = std::move(topic.name),
+                                                       .is_internal = topic.is_internal};
+    for (auto& p : topic.partitions)
+        out.partitions.push_back({.partition_index = static_cast<int32_t>(out.partitions.size()),
+                                  .leader_id = p.leader,
+                                  .replica_nodes = std::move(p.replicas),
+                                  .isr_nodes = std::move(p.isr),
+                                  .offline_replicas = std::move(p.offline)});
+    return out;
+}
+
+base::Result<kafka::Overview> request_overview(KafkaClient& client, bool must_be_complete) {
+    ASSIGN_OR_RETURN(const Connection* broker, client.any());
+    if (!broker->serves(kafka::ApiKey::list_partition_reassignments)) return kafka::Overview{};
+    kafka::ListPartitionReassignmentsRequest request;
+    request.timeout_ms = client.request_timeout_ms();
+    request.topics.emplace();  // no rows are needed
+    request.overview = true;
+    ASSIGN_OR_RETURN(auto response,
+                     client.call<kafka::ListPartitionReassignmentsResponse>(request));
+    if (response.error_code == kafka::ErrorCode::cluster_authorization_failed &&
+        !must_be_complete) {
+        static std::once_flag warned;
+        std::call_once(
+            warned, print_warning,
+            "without DESCRIBE on the cluster, this covers only the topics that you may describe");
+        return kafka::Overview{};
+    }
+    RETURN_IF_ERROR(check_error(response, "can't get the partitions from the controller"));
+    return std::move(response.overview);
+}
+
+}  // namespace
+
+base::Status ClusterOverview::load_min_isr(KafkaClient& client,
+                                           const std::vector<std::string>& topics) {
+    if (from_controller) return base::ok();
+    ASSIGN_OR_RETURN(min_isr, min_isr_of(client, topics));
+    return base::ok();
+}
+
+base::Result<ClusterOverview> cluster_overview(KafkaClient& client, bool must_be_complete) {
+    ASSIGN_OR_RETURN(auto overview, request_overview(client, must_be_complete));
+    ClusterOverview out{.from_controller = overview.present,
+                        .config_warnings = std::move(overview.config_warnings),
+                        .clock_problems = std::move(overview.clock_problems)};
+    const auto only_brokers = std::optional(std::vector<std::string>{});
+    ASSIGN_OR_RETURN(out.metadata, client.metadata(overview.present ? only_brokers : std::nullopt));
+    for (auto& topic : overview.topics) {
+        out.min_isr[topic.name] = topic.min_isr;
+        out.metadata.topics.push_back(as_metadata(std::move(topic)));
+    }
+    return out;
+}
+
+base::Result<kafka::MetadataResponse> complete_metadata(KafkaClient& client) {
+    ASSIGN_OR_RETURN(auto overview, cluster_overview(client));
+    return std::move(overview.metadata);
+}
+
+}  // namespace cli

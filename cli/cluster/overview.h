@@ -1,0 +1,30 @@
+#pragma once
+#include <string>
+#include <vector>
+
+#include "cli/cluster/describe.h"
+#include "kafka/messages/metadata.h"
+
+namespace cli {
+
+/// The basis of verdicts such as "empty", "safe to restart" and "healthy". Metadata alone omits the
+/// topics that the user may not describe.
+struct ClusterOverview {
+    kafka::MetadataResponse metadata;
+    /// False for Apache Kafka and releases up to 0.3.0: there is only a broker's Metadata.
+    bool from_controller = false;
+    MinIsr min_isr = {};
+    std::vector<std::string> config_warnings = {};
+    std::vector<std::string> clock_problems = {};
+
+    /// Makes sure that `min_isr` has these topics.
+    base::Status load_min_isr(KafkaClient&, const std::vector<std::string>& topics);
+};
+
+/// Needs an active controller. Without DESCRIBE on the cluster it warns once, and has only the
+/// topics that the user may describe; or fails, if `must_be_complete`.
+base::Result<ClusterOverview> cluster_overview(KafkaClient&, bool must_be_complete = true);
+/// The metadata of a complete overview.
+base::Result<kafka::MetadataResponse> complete_metadata(KafkaClient&);
+
+}  // namespace cli
