@@ -1,6 +1,7 @@
 # Runs the replica core against the controller's real decisions, so it spans folders. The parts are not linked to the
 # core, because the mutants use a modified copy of it.
 add_library(replica_sim_parts OBJECT
+    ${CMAKE_SOURCE_DIR}/broker/replicas/assignments.cc
     sim/cluster.cc sim/ghost.cc sim/log.cc sim/metadata.cc
     sim/simulation.cc sim/simulation_damage.cc sim/simulation_faults.cc sim/simulation_links.cc)
 moldau_together(replica_sim_parts)

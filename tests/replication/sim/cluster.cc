@@ -51,10 +51,12 @@ void Cluster::start(Node& node) {
 }
 
 std::optional<int64_t> Cluster::enroll(const Node& node) {
-    const int64_t before = metadata_.image().broker(node.id)->epoch;
+    const auto* registered = metadata_.image().broker(node.id);
+    const int64_t before = registered ? registered->epoch : -1;
     const auto epoch =
         metadata_.enroll(node.id, {node.incarnation, node.directory, node.clean_epoch}, now);
-    if (epoch && *epoch != before) ghost_.enrolled(node.id, node.clean_epoch == before);
+    if (epoch && *epoch != before)
+        ghost_.enrolled(node.id, before >= 0 && node.clean_epoch == before);
     return epoch;
 }
 
@@ -67,7 +69,7 @@ void Cluster::registered(Node& node, int64_t epoch) {
 
 void Cluster::follow(Node& node, int64_t index) {
     node.image = std::max(node.image, index);
-    const auto assignment = metadata_.assignment(node.image);
+    const auto assignment = metadata_.assignment(node.id, node.image);
     const auto me = assignment.brokers.find(node.id);
     const bool known =
         node.epoch >= 0 && me != assignment.brokers.end() && me->second.epoch == node.epoch;
@@ -140,12 +142,13 @@ void Cluster::wipe(Node& node) {
     node.stored_high_watermark = 0;
     node.clean_epoch = -1;
     node.image = 0;
-    node.damaged = node.harmed = true;
+    node.damaged = node.harmed = node.blank = true;
     node.unreadable = false;
     node.directory = {3, ++disks_};
 }
 
 void Cluster::lose_records(Node& node) {
+    node.blank = false;
     node.damaged = node.harmed = true;
     node.agrees = 0;
 }

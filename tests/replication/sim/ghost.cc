@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/contains.h"
+#include "metadata/partition_state.h"
 
 namespace replica::sim {
 
@@ -39,7 +40,7 @@ void Ghost::decided(const metadata::Partition& before) {
         if (!led_before && !base::contains(now.isr, now.leader))
             fail("3: " + name(now.leader) + " leads from outside the ISR");
         if (now.last_recovery != before.last_recovery)
-            lead_by_logs(now.leader, now.last_recovery.safe);
+            lead_by_logs(before, now.leader, now.last_recovery.safe);
         else if (now.recovering && !led_before && now.isr == std::vector{now.leader})
             lead_uncleanly(now.leader);
     }
@@ -87,26 +88,47 @@ void Ghost::lead_uncleanly(BrokerId id) {
 }
 
 /// Whether more has gone wrong than an election by logs is to withstand.
-bool Ghost::beyond_the_promise(bool safe) const {
+std::optional<Exemption> Ghost::beyond_the_promise(const Node& leader, bool safe) const {
+    if (leader.damaged) return Exemption::damaged_after_report;
     const auto& row = metadata_.row();
     int harmed = 0;
     bool unnoticed = false, behind = false, complete_one_runs = false;
     for (const BrokerId id : row.replicas) {
         const Node& node = nodes_.at(id);
         const auto* broker = metadata_.image().broker(id);
-        const bool runs = (metadata_.image().active(id) || broker->starting) && !row.is_offline(id);
+        const bool runs =
+            (metadata_.image().active(id) || (broker && broker->starting)) && !row.is_offline(id);
         // Of two replicas, one that is offline counts as the damaged one.
-        harmed += node.harmed || (row.replicas.size() == 2 && row.is_offline(id));
-        unnoticed = unnoticed || (node.harmed && node.log && !node.log->incomplete());
+        // The controller knows a blank disk, so it is no excuse for an election that is called
+        // safe.
+        harmed += (node.harmed && !(safe && node.blank)) ||
+                  (row.replicas.size() == 2 && row.is_offline(id));
+        unnoticed =
+            unnoticed || (node.harmed && !node.blank && node.log && !node.log->incomplete());
         behind = behind || (!node.harmed && safely(node) < last());
         complete_one_runs = complete_one_runs || (runs && !node.harmed && safely(node) >= last());
     }
-    if (harmed >= 2 || (harmed == 1 && single_copy_)) return true;
+    const bool any_blank =
+        std::ranges::any_of(row.replicas, [this](BrokerId id) { return nodes_.at(id).blank; });
+    if (harmed >= 2 || (harmed == 1 && any_blank && safe)) return Exemption::two_damaged;
+    if (harmed == 1 && single_copy_) return Exemption::single_copy;
     // One replica was behind, one is damaged without knowing it, and the third is away.
-    return safe && unnoticed && behind && !complete_one_runs;
+    if (safe && unnoticed && behind && !complete_one_runs) return Exemption::unnoticed_damage;
+    return std::nullopt;
 }
 
-void Ghost::lead_by_logs(BrokerId id, bool safe) {
+bool Ghost::is_fully_replicated() const {
+    const auto& row = metadata_.row();
+    return row.isr.size() == row.replicas.size() &&
+           std::ranges::all_of(row.isr,
+                               [this](BrokerId id) {
+                                   const Node& node = nodes_.at(id);
+                                   return !node.harmed && safely(node) >= last();
+                               }) &&
+           metadata_.min_isr() >= 2;
+}
+
+void Ghost::lead_by_logs(const metadata::Partition& before, BrokerId id, bool safe) {
     ++(safe ? recoveries : unclean);
     const Node& node = nodes_.at(id);
     const bool any_harm =
@@ -114,15 +136,21 @@ void Ghost::lead_by_logs(BrokerId id, bool safe) {
     const bool accepted = !safe && (!durable_ || metadata_.unclean_elections());
     const bool loses = safely(node) < last();
     if (!safe && !accepted && !any_harm) fail("24: an unclean election, though no disk is damaged");
-    // It may have crashed, and been harmed, since it reported.
-    if (loses && !accepted && !node.damaged && !beyond_the_promise(safe))
-        fail("24: " + name(id) + " is elected with " + std::to_string(safely(node)) + " of " +
-             std::to_string(last()) + " committed");
-    const auto& row = metadata_.row();
-    const bool one_is_away = std::ranges::any_of(row.replicas, [&](BrokerId other) {
-        return !metadata_.image().active(other) || row.is_offline(other);
-    });
-    if (any_harm || !safe || one_is_away) deleted_ = 0;
+    if (loses && !accepted) {
+        if (const auto reason = beyond_the_promise(node, safe)) exempt(*reason);
+        else
+            fail("24: " + name(id) + " is elected with " + std::to_string(safely(node)) + " of " +
+                 std::to_string(last()) + " committed");
+    }
+    // Decision 25: with a single intact witness, a log that starts earlier may win.
+    const auto witnesses =
+        std::ranges::count_if(metadata::last_complete_replicas(before), [&](BrokerId other) {
+            return metadata_.image().active(other) && !metadata_.row().is_offline(other) &&
+                   !nodes_.at(other).harmed;
+        });
+    const bool revives = safe && witnesses < 2 && node.log && node.log->start() < deleted_;
+    if (revives) exempt(Exemption::deletion_forgotten);
+    if (revives || !safe) deleted_ = 0;
     single_copy_ = single_copy_ || !safe;
     // Its log may also have more than was committed: what an unclean election had lost.
     if (loses || !safe || lost_ > 0) unclean_epoch_ = metadata_.row().leader_epoch;
@@ -190,7 +218,8 @@ void Ghost::compare(Node& node) {
 
 /// Its process is another one than the leader knows, and the one before has lost what it had.
 bool Ghost::unknown_to(const Node& leader, const Node& node) const {
-    return metadata_.at(leader.image).broker(node.id)->epoch < node.whole_since;
+    const auto* known = metadata_.at(leader.image).broker(node.id);
+    return (known ? known->epoch : -1) < node.whole_since;
 }
 
 /// Whether the replica had the committed records below `end` in a log that it has replaced since.
@@ -232,7 +261,7 @@ void Ghost::advanced(Node& node) {
         if (core.epoch() < member.dropped) continue;
         if (unknown_to(node, member)) continue;
         if (member.damaged || safely(member) >= to) continue;
-        if (lost_with_replaced_log(member, to)) ++replaced_after_ack;
+        if (lost_with_replaced_log(member, to)) exempt(Exemption::replaced_after_ack);
         else
             fail("5: " + std::to_string(to) + " is committed by " + name(node.id) + ", but " +
                  name(id) + " of its ISR has " + std::to_string(safely(member)));
@@ -349,7 +378,7 @@ void Ghost::check_node(Node& node) {
     if (core.following()) node.settled = core.epoch();
     if (node.harmed && !node.damaged && core.log_is_complete() &&
         core.row().version == metadata_.row().partition_epoch && safely(node) >= last())
-        node.harmed = false;
+        node.harmed = node.blank = false;
     const auto& row = metadata_.row();
     if (core.leading() && core.epoch() == row.leader_epoch) {
         deleted_ = std::max(deleted_, core.low_watermark());
@@ -378,6 +407,7 @@ void Ghost::check() {
     for (const BrokerId id : row.isr) check_member(nodes_.at(id), "ISR");
     for (const BrokerId id : row.elr) check_member(nodes_.at(id), "ELR");
     for (auto& [id, node] : nodes_) check_node(node);
+    if (single_copy_ && is_fully_replicated()) single_copy_ = false;
 }
 
 }  // namespace replica::sim

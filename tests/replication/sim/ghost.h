@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/replication/sim/exemptions.h"
 #include "tests/replication/sim/metadata.h"
 #include "tests/replication/sim/node.h"
 
@@ -57,14 +58,15 @@ class Ghost {
     void check();
 
     uint64_t elections = 0, unclean = 0, recoveries = 0, acks = 0, losses = 0, truncations = 0;
-    /// Commits that invariant 5 accepted by lost_with_replaced_log().
-    uint64_t replaced_after_ack = 0;
+    ExemptionCounts exemptions = {};
 
   private:
     void check_row(const metadata::Partition& before, const metadata::Partition& now);
     void lead_uncleanly(BrokerId);
-    void lead_by_logs(BrokerId, bool safe);
-    bool beyond_the_promise(bool safe) const;
+    void lead_by_logs(const metadata::Partition& before, BrokerId, bool safe);
+    std::optional<Exemption> beyond_the_promise(const Node& leader, bool safe) const;
+    void exempt(Exemption reason) { ++exemptions[static_cast<size_t>(reason)]; }
+    bool is_fully_replicated() const;
     void check_set_aside(const Node&, const Cut&);
     void lose_all_but(Offset end, const Node& leader);
     void adopt(Node&);
@@ -98,7 +100,8 @@ class Ghost {
     Offset lost_ = 0;
     /// Every record that a producer was told is safe, also those that were lost since.
     std::multimap<Offset, Record> acknowledged_;
-    /// Something was committed on one disk alone, or a move relied on one.
+    /// Something was committed on one disk alone, or a move relied on one; until all replicas have
+    /// caught up.
     bool single_copy_ = false;
     Offset deleted_ = 0;  // for good, as a leader could tell
 };

@@ -1,6 +1,7 @@
 #include "tests/replication/sim/metadata.h"
 
 #include "base/check.h"
+#include "broker/replicas/assignments.h"
 #include "config/broker_options.h"
 #include "config/view.h"
 #include "controller/decisions/configs.h"
@@ -8,6 +9,7 @@
 #include "controller/decisions/log_reports.h"
 #include "controller/decisions/partitions.h"
 #include "controller/decisions/reassignments.h"
+#include "controller/decisions/shared_defaults.h"
 #include "controller/decisions/topics.h"
 #include "metadata/features.h"
 #include "metadata/partition_state.h"
@@ -24,12 +26,15 @@ Metadata::Metadata(const Rules& rules) : sessions_({.session_ms = rules.session_
     images_.push_back(controller_.image());
     commit({metadata::cluster_record("simulated"),
             metadata::feature_record(metadata::kMetadataVersion,
-                                     rules.log_reports ? metadata::kLevelWithLogReports
-                                                       : metadata::kLevelWithRecovery)});
+                                     rules.node_files    ? metadata::kLevelWithSafeguards
+                                     : rules.log_reports ? metadata::kLevelWithLogReports
+                                                         : metadata::kLevelWithRecovery)});
     sessions_.begin(0);
     // Whoever is asked for at first; the processes register under their own names.
     for (int32_t id = 0; id < rules.brokers; ++id) {
         const auto n = static_cast<uint64_t>(id);
+        auto& file = files_[BrokerId{id}];
+        if (rules.node_files) file["min.insync.replicas"] = std::to_string(rules.min_isr);
         const auto epoch = enroll(BrokerId{id}, {{1, n}, {2, n}}, 0);
         beat(BrokerId{id}, {.epoch = *epoch, .index = index()}, 0);
     }
@@ -41,7 +46,7 @@ Metadata::Metadata(const Rules& rules) : sessions_({.session_ms = rules.session_
     auto& row = topic.assignments.emplace_back();
     for (int32_t id = 0; id < rules.replicas; ++id) row.broker_ids.push_back(id);
     commit(controller::create_topics(state(), request, {&partition_.topic, 1}, 0));
-    configure("min.insync.replicas", std::to_string(rules.min_isr));
+    if (!rules.node_files) configure("min.insync.replicas", std::to_string(rules.min_isr));
     if (rules.unclean) configure("unclean.leader.election.enable", "true");
 }
 
@@ -67,31 +72,16 @@ bool Metadata::unclean_elections() const {
     return loss_accepted_ || state().configs().topic_bool(kTopic, "unclean.leader.election.enable");
 }
 
-Assignment Metadata::assignment(int64_t index) const {
+Assignment Metadata::assignment(BrokerId id, int64_t index) const {
     const auto& image = at(index);
-    Assignment out;
-    const auto* p = image.partition(partition_);
-    if (!p) return out;
-    out.row = {.epoch = p->leader_epoch,
-               .version = p->partition_epoch,
-               .leader = p->leader,
-               .replicas = p->replicas,
-               .isr = p->isr,
-               .recovering = p->recovering,
-               .elr = p->elr,
-               .offline = p->offline_replicas,
-               .corrupt = p->corrupt_replicas,
-               .recovery_epoch = p->last_recovery.epoch};
-    for (const auto& report : p->log_reports) out.row.reported.push_back(report.broker);
-    out.log_reports = metadata::log_reports_served(image);
-    out.min_isr =
-        config::min_isr({image, BrokerId{0}, static_configs_}, kTopic, p->replicas.size());
-    for (const auto& [id, broker] : image.brokers())
-        out.brokers[id] = {.epoch = broker->epoch, .active = image.active(id)};
-    return out;
+    const auto topic = image.topic(partition_.topic);
+    if (!topic) return {};
+    return broker::assignment(image, {image, id, files_.at(id)}, *topic, *topic->partitions[0], id);
 }
 
 std::optional<int64_t> Metadata::enroll(BrokerId id, const Process& process, InstantMs now) {
+    commit(controller::report_file(state(), id, {process.directory, true, files_.at(id)},
+                                   [](BrokerId, const auto&) { return true; }));
     metadata::Broker broker;
     broker.id = id;
     broker.incarnation = process.incarnation;
@@ -205,7 +195,16 @@ void Metadata::configure(const std::string& option, const std::string& value) {
 }
 
 void Metadata::drain(BrokerId id, bool drained) {
-    configure(4, std::to_string(id.value), config::kDrained, drained ? "true" : "false");
+    configure_broker(id, config::kDrained, drained ? "true" : "false");
+}
+
+void Metadata::configure_broker(BrokerId id, const std::string& option, const std::string& value) {
+    configure(4, std::to_string(id.value), option, value);
+}
+
+void Metadata::unregister(BrokerId id) {
+    auto outcome = controller::unregister_broker(state(), id);
+    if (outcome.ok()) commit(*std::move(outcome));
 }
 
 void Metadata::configure(int8_t resource_type, const std::string& name, const std::string& option,

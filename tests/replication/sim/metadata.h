@@ -1,5 +1,6 @@
 #pragma once
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,6 +24,7 @@ class Metadata {
         bool unclean = false;  // elections of whoever is alive
         InstantMs session_ms = 300;
         bool log_reports = false;  // metadata.version 7
+        bool node_files = false;   // metadata.version 13; min_isr is in the brokers' files
     };
     explicit Metadata(const Rules&);
 
@@ -38,7 +40,7 @@ class Metadata {
     /// Whoever is alive may be elected.
     bool unclean_elections() const;
     /// What that image says to a broker.
-    Assignment assignment(int64_t index) const;
+    Assignment assignment(BrokerId, int64_t index) const;
 
     // Decisions, as they are asked for.
     struct Process {
@@ -70,6 +72,10 @@ class Metadata {
     /// An operator accepts the loss.
     void elect_uncleanly();
     void configure(const std::string& option, const std::string& value);
+    /// The broker must be down. It reports the file when it registers.
+    void edit_file(BrokerId id, config::Configs file) { files_[id] = std::move(file); }
+    void configure_broker(BrokerId, const std::string& option, const std::string& value);
+    void unregister(BrokerId);
     /// Others are to lead in its place; or it may lead again.
     void drain(BrokerId, bool drained);
 
@@ -86,7 +92,8 @@ class Metadata {
         return std::move(d.response);
     }
 
-    config::Configs static_configs_;
+    config::Configs static_configs_;  // of the dedicated controller
+    std::map<BrokerId, config::Configs> files_;
     controller::Controller controller_{metadata::Image::empty()};
     controller::Sessions sessions_;
     std::vector<metadata::ImagePtr> images_;  // by index

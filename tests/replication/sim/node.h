@@ -57,6 +57,7 @@ struct Node {
     LeaderEpoch dropped = -1;     // the row's, when a move last took its replica away
     /// It has lost synced records, and has not caught up since.
     bool harmed = false;
+    bool blank = false;  // harmed only by the loss of its whole disk
     /// The log that it last replaced as unreadable.
     std::unique_ptr<Log> replaced_log;
 };

@@ -18,11 +18,13 @@ Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
     settings.options.durable = knobs_.durable;
     settings.most_records = world_.chance(50) ? 1 + static_cast<size_t>(world_.below(3)) : 64;
     settings.most_in_flight = world_.chance(30) ? 2 + world_.below(6) : 1000;
+    const bool with_operator = seed % 16 == 7 || seed % 16 == 11;
     metadata_ = std::make_unique<Metadata>(Metadata::Rules{.brokers = knobs_.brokers,
                                                            .replicas = knobs_.replicas,
                                                            .min_isr = knobs_.min_isr,
                                                            .unclean = knobs_.unclean,
-                                                           .log_reports = seed % 16 != 5});
+                                                           .log_reports = seed % 16 != 5,
+                                                           .node_files = with_operator});
     cluster_ = std::make_unique<Cluster>(settings, *metadata_, outside(trace));
     cluster_->acknowledged = [this](const Record& record) {
         for (auto& p : producers_)
@@ -61,6 +63,7 @@ Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
     if (seed % 16 == 8 || seed % 16 == 12) every(60, [this] { rot(); });
     if (seed % 16 == 12 || seed % 16 == 15) every(70, [this] { fill_disks(); });
     if (seed % 16 == 15) every(80, [this] { drain(); });
+    if (with_operator) every(60, [this] { make_mistakes(); });
 }
 
 void Simulation::draw_knobs(Options& o) {
@@ -278,7 +281,7 @@ Simulation::Totals Simulation::totals() {
     totals_.committed = static_cast<uint64_t>(ghost.last());
     totals_.cuts = ghost.truncations;
     totals_.losses = ghost.losses;
-    totals_.replaced_after_ack = ghost.replaced_after_ack;
+    totals_.exemptions = ghost.exemptions;
     return totals_;
 }
 

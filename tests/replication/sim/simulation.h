@@ -26,7 +26,8 @@ class Simulation {
         uint64_t simulated_ms = 0, events = 0, decisions = 0, elections = 0, unclean = 0, acks = 0,
                  committed = 0, cuts = 0, crashes = 0, blackouts = 0, wipes = 0, moves = 0,
                  losses = 0, rots = 0, fills = 0, drains = 0, recoveries = 0, harms = 0, drills = 0;
-        uint64_t replaced_after_ack = 0;
+        uint64_t unregistrations = 0, edited_files = 0;
+        ExemptionCounts exemptions = {};
     };
     Simulation(uint64_t seed, bool trace);
 
@@ -90,6 +91,7 @@ class Simulation {
     void rot();
     void fill_disks();
     void drain();
+    void make_mistakes();
     void cut();
     void crash(Node&, bool power);
     void black_out();

@@ -49,7 +49,7 @@ void Simulation::look_after_disks() {
         backups_.emplace(node.id, cluster_->back_up(node));
     }
     if (!node.unreadable || !(quiet_ || world_.chance(30))) return;
-    const auto to = metadata_->assignment(node.image);
+    const auto to = metadata_->assignment(node.id, node.image);
     const auto others =
         std::ranges::count_if(to.row.isr, [&](BrokerId id) { return id != node.id; });
     const bool spared = node.up && to.row.leader != node.id && others >= std::max(to.min_isr, 1);

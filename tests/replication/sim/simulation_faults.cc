@@ -125,6 +125,27 @@ void Simulation::drain() {
     metadata_->drain(id, drained);
 }
 
+/// An operator gives brokers different options, and unregisters stopped ones, which return with or
+/// without their disks.
+void Simulation::make_mistakes() {
+    if (quiet_ || controller_away_) return;
+    Node& node = any();
+    const auto min_isr = std::to_string(1 + world_.below(2));
+    if (world_.chance(3)) metadata_->configure_broker(node.id, "min.insync.replicas", min_isr);
+    if (node.up) return;
+    if (world_.chance(30)) {
+        ++totals_.edited_files;
+        world_.trace("the file of broker %d gets min.insync.replicas=%s", node.id.value,
+                     min_isr.c_str());
+        metadata_->edit_file(node.id, {{"min.insync.replicas", min_isr}});
+    }
+    if (!world_.chance(30)) return;
+    ++totals_.unregistrations;
+    world_.trace("broker %d is unregistered", node.id.value);
+    metadata_->unregister(node.id);
+    if (world_.chance(30)) wipe(node);
+}
+
 void Simulation::chaos() {
     if (quiet_) return;
     world_.after(40, [this] { chaos(); });
