@@ -65,6 +65,7 @@ moldau_library(broker
         membership/node_reporter.cc
         membership/link_faults.cc membership/node_security.cc membership/registration.cc membership/session.cc
         membership/stalls.cc
+        membership/peer_query.cc membership/recovery_guard.cc membership/recovery_plan.cc membership/stopped_node.cc
         metrics/doc.cc metrics/of_certificates.cc metrics/of_clients.cc metrics/of_controllers.cc metrics/of_groups.cc
         metrics/of_logs.cc metrics/of_partitions.cc metrics/of_process.cc metrics/of_security.cc
         metrics/of_balancer.cc metrics/of_share_groups.cc metrics/of_transactions.cc metrics/table.cc
@@ -115,6 +116,10 @@ moldau_test(broker_test
         shard/fetch_session_test.cc shard/log_limiter_test.cc shard/topic_waits_test.cc
     DEPS broker
     THREADS)
+
+moldau_test(quorum_recovery_test
+    SOURCES membership/recovery_test.cc
+    DEPS broker)
 
 moldau_test(audit_test
     SOURCES audit/changes_test.cc audit/event_test.cc audit/queue_test.cc audit/trail_test.cc

@@ -146,12 +146,13 @@ std::optional<base::InstantMs> LogDir::oldest_sync() const {
     return oldest;
 }
 
-bool LogDir::take(uint64_t bytes, base::InstantMs now) {
+bool LogDir::take(uint64_t bytes, base::InstantMs now, uint64_t overdraft) {
     const auto wanted = static_cast<int64_t>(bytes);
+    const auto needed = wanted - static_cast<int64_t>(overdraft);
     auto room = room_.load(std::memory_order_relaxed);
-    bool enough = room >= wanted;
+    bool enough = room >= needed;
     while (enough && !room_.compare_exchange_weak(room, room - wanted, std::memory_order_relaxed))
-        enough = room >= wanted;
+        enough = room >= needed;
     if (!enough) {
         auto missed = missed_.load(std::memory_order_relaxed);
         while (missed < wanted && !missed_.compare_exchange_weak(missed, wanted)) {

@@ -38,6 +38,9 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     void fence(const base::Status& why);
     bool fenced() const { return fenced_.load(std::memory_order_acquire); }
     base::Status health() const;
+    /// It could not be opened at startup: it is fenced, and counts as empty. Before any other use.
+    void set_offline() { fenced_ = offline_ = true; }
+    bool offline() const { return offline_; }
     /// When the oldest of the syncs began that are out now, on the monotonic clock: a disk that
     /// stalls shows by that. Nothing if none is.
     std::optional<base::InstantMs> oldest_sync() const;
@@ -81,7 +84,8 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     /// Takes `bytes` of the room above the reserve; false if there is not so much. The disk is not
     /// asked each time: appends are counted from the last look, which is a second old at most while
     /// appends come (a tenth, while they are refused), and happens on the pool.
-    bool take(uint64_t bytes, base::InstantMs now);
+    /// `overdraft`: how many bytes of the reserve may be in use afterwards.
+    bool take(uint64_t bytes, base::InstantMs now, uint64_t overdraft = 0);
     /// Tells in the log, now and then, that something was refused which may go well later.
     void tell_refused(const base::Status& why);
     /// Whether there was too little room at the last look, for what was refused before it too.
@@ -102,6 +106,7 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     const std::string path_;
     const uint64_t reserve_bytes_;
     const std::unique_ptr<io::Disk> watched_;
+    bool offline_ = false;
     std::atomic<bool> fenced_ = false;
     std::atomic<bool> synced_ = false;
     std::atomic<bool> cordoned_ = false;

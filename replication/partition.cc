@@ -205,7 +205,8 @@ void Partition::tick() {
     }
     unknown_producers_.expire(shard_.now());
     look_if_fit();
-    if (dir_ && !options_.uses_reserve) carry_out(replica_.set_full(dir_->full(), shard_.now()));
+    if (dir_ && !options_.uses_reserve)
+        carry_out(replica_.set_full(dir_->full() && !follows_to_free_space(), shard_.now()));
     if (dir_ && dir_->full() && writable()) {
         // While too few replicas have room, a restart could not find the high watermark again, and
         // neither consumers nor retention would get past the stored one.
@@ -389,13 +390,29 @@ void Partition::note_maintenance(const base::Status& status) {
 
 void Partition::maintain(base::TimestampMs now) {
     CHECK(shard_.here());
-    // A full disk does not wait for its turn.
-    if (dir_ && dir_->full()) apply_retention(now);
+    retention_awaits_ = -1;
+    if (dir_ && dir_->full()) free_space(now);
     if (!writable()) return;
     if (!retention_paused_) note_maintenance(log_->remove_deleted(high_watermark(), now).status());
     if (!writable()) return;
     note_maintenance(log_->maintain(now));
     if (writable()) checkpoint(now);
+}
+
+/// A full disk waits for neither the next retention check nor file.delete.delay.ms.
+void Partition::free_space(base::TimestampMs now) {
+    apply_retention(now);
+    if (!writable()) return;
+    log_->skip_delete_delay();
+    retention_awaits_ = log_->expired_segment_end(now);
+    // Newer records in the expired segment would keep it from being removed.
+    if (follows_to_free_space() && retention_awaits_ == log_->end()) roll();
+}
+
+/// Retention removes only committed records. A full follower that stayed detached would never learn
+/// that its last records are committed, and the leader may need it to commit them at all.
+bool Partition::follows_to_free_space() const {
+    return high_watermark() < retention_awaits_ && !leading();
 }
 
 void Partition::apply_retention(base::TimestampMs now) {

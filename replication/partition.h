@@ -354,6 +354,8 @@ class Partition {
                                               uint32_t max_bytes, bool at_least_one) const;
     void read_failed(base::Offset from, const base::Status&) const;
     base::Status take_room(uint64_t bytes);
+    void free_space(base::TimestampMs now);
+    bool follows_to_free_space() const;
     void delete_settled(base::Offset, std::chrono::milliseconds timeout, DeleteDone);
     kafka::Outcome<base::Offset> move_start(base::Offset);
     void fail_all(kafka::ErrorCode, const std::string& why, Ready&);
@@ -397,6 +399,8 @@ class Partition {
 
     base::Offset told_compacted_ = 0;  // by all replicas, as followers were told last
     bool retention_paused_ = false;
+    /// On a full disk: the high watermark at which retention can remove the oldest segment.
+    base::Offset retention_awaits_ = -1;
 
     bool syncing_ = false;
     uint64_t unsynced_bytes_ = 0;             // appended since the last sync was taken

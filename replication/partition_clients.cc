@@ -128,7 +128,9 @@ std::optional<Error> Partition::refuse(Acks acks, uint64_t bytes) {
 base::Status Partition::take_room(uint64_t bytes) {
     if (!dir_) return base::ok();
     if (dir_->fenced()) return dir_->health();
-    if (options_.uses_reserve || dir_->take(bytes, shard_.now())) return base::ok();
+    // The other half remains for the metadata log and the internal topics.
+    const uint64_t overdraft = follows_to_free_space() ? dir_->reserve_bytes() / 2 : 0;
+    if (options_.uses_reserve || dir_->take(bytes, shard_.now(), overdraft)) return base::ok();
     return absl::ResourceExhaustedError(absl::StrCat(
         "log directory ", dir_->path(), " has no more than storage.reserve.bytes free"));
 }

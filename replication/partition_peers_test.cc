@@ -494,6 +494,58 @@ TEST_F(FollowingPartitionTest, AFullDiskTakesNothingOfTheReserve) {
     EXPECT_TRUE(partition->health().ok());
 }
 
+/// Its disk fills up while it has offsets 0 and 1, and knows only the first to be committed.
+class FullFollowerTest : public FollowingPartitionTest {
+  protected:
+    static constexpr uint64_t kReserve = 10'000;
+
+    void SetUp() override {
+        config.retention_ms = -1;
+        dir = std::make_shared<LogDir>(shards, disk, "/data", kReserve);
+        reopen({}, -1);
+        follow(1);
+        const auto attach = asked();
+        answer(replica::Accepted{0, 0, 0});
+        partition->receive(offer(attach, 0, 1), numbered(0, 2, 1));
+        shards.settle();
+        disk.set_capacity(kReserve);
+        dir->take(0, shards.at(0).now() + 1000);
+        shards.settle();
+        maintain();
+        ASSERT_TRUE(asked().leaves);
+        config.retention_ms = 1;
+        partition->set_config(config, {});
+        maintain();
+        ASSERT_FALSE(asked().leaves) << "it attaches once its segment has expired";
+    }
+    void maintain() {
+        partition->maintain(io::wall_clock());
+        shards.settle();
+        partition->tick();
+    }
+};
+
+TEST_F(FullFollowerTest, FreesAnExpiredSegmentAsSoonAsItIsCommitted) {
+    EXPECT_EQ(partition->log().start(), 0);
+    answer(replica::Accepted{2, 0, 2});
+    maintain();
+    EXPECT_EQ(partition->log().start(), 2);
+    EXPECT_THAT(*disk.list("/data/p"), ElementsAre("00000000000000000002.log"))
+        << "despite file.delete.delay.ms";
+}
+
+TEST_F(FullFollowerTest, CopiesTheLeadersTailIntoHalfOfTheReserve) {
+    const auto attach = asked();
+    answer(replica::Accepted{2, 0, 1});
+    partition->receive(offer(attach, 2, 1), numbered(2, 1, 1));
+    EXPECT_EQ(partition->log().end(), 3);
+    const auto large = numbered(3, 400, 1);
+    ASSERT_GT(large.size(), kReserve / 2);
+    ASSERT_LT(large.size(), *disk.free_bytes("/data"));
+    partition->receive(offer(attach, 3, 1), large);
+    EXPECT_EQ(partition->log().end(), 3);
+}
+
 TEST_F(FollowingPartitionTest, NothingHappensByAnImageThatKnowsAnotherProcess) {
     partition->registered(kBrokerEpoch + 1);
     const auto sent = peers.sent.size();

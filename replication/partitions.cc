@@ -5,6 +5,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "base/contains.h"
 #include "replication/cleaning.h"
 #include "replication/dir_balancer.h"
 #include "replication/dir_moves.h"
@@ -41,7 +42,7 @@ std::optional<TopicPartition> parse_directory_name(const std::string& name) {
 
 Partitions::Partitions(io::Shards& shards, io::Disk& disk, storage::Store& store,
                        base::BrokerId self, std::vector<std::string> log_dirs,
-                       uint64_t reserve_bytes)
+                       uint64_t reserve_bytes, const std::vector<std::string>& offline)
     : shards_(shards),
       disk_(disk),
       store_(store),
@@ -53,6 +54,7 @@ Partitions::Partitions(io::Shards& shards, io::Disk& disk, storage::Store& store
     resume_clock();
     for (const auto& dir : log_dirs_) {
         shared_.push_back(std::make_shared<LogDir>(shards, disk, dir, reserve_bytes));
+        if (base::contains(offline, dir)) shared_.back()->set_offline();
         removals_.push_back(std::make_shared<Removals>(shards, shared_.back()));
         archives_.push_back(std::make_shared<set_aside::Archive>(shards, shared_.back()));
     }
@@ -133,6 +135,7 @@ std::string Partitions::directory_path(const TopicPartition& id, size_t log_dir)
 
 base::Result<std::vector<TopicPartition>> Partitions::stored_in(size_t log_dir,
                                                                 std::string_view suffix) const {
+    if (shared_[log_dir]->offline()) return std::vector<TopicPartition>();
     ASSIGN_OR_RETURN(const auto names, disk_.list(log_dirs_[log_dir]));
     std::vector<TopicPartition> out;
     for (const auto& name : names) {
@@ -148,7 +151,7 @@ size_t Partitions::choose_log_dir(const TopicPartition& id, std::optional<size_t
     if (log_dirs_.size() == 1) return 0;
     std::optional<size_t> found;
     for (size_t i = 0; i < log_dirs_.size(); ++i) {
-        if (!disk_.exists(directory_path(id, i))) continue;
+        if (shared_[i]->offline() || !disk_.exists(directory_path(id, i))) continue;
         // It has two if it was copied back while the disk of the first was not mounted.
         if (!found || storage::is_stale(place(id, *found)).value_or(false)) found = i;
     }

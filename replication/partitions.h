@@ -54,8 +54,10 @@ class Partitions {
     };
 
     /// `reserve_bytes`: of each log directory's disk, see storage.reserve.bytes.
+    /// `offline`: those of `log_dirs` that could not be opened. Their logs count as missing.
     Partitions(io::Shards&, io::Disk&, storage::Store&, base::BrokerId self,
-               std::vector<std::string> log_dirs, uint64_t reserve_bytes = 0);
+               std::vector<std::string> log_dirs, uint64_t reserve_bytes = 0,
+               const std::vector<std::string>& offline = {});
     ~Partitions();
 
     /// How the logs of each directory get onto its disk. Before anything else, as what an earlier
@@ -181,6 +183,11 @@ class Partitions {
     /// Deletes the data of partitions that are `stray`, none of which may be open. What can't be
     /// deleted is told in the log and left. Blocks.
     void remove_strays(const std::function<bool(const base::TopicPartition&)>& stray);
+    /// Appends `suffix` to the directories of the partitions that are not `assigned`, and removes
+    /// their rows. They are then neither deleted as strays, nor opened as a later partition with
+    /// the same id. Before any log is opened. Blocks.
+    base::Status rename_orphans(const std::function<bool(const base::TopicPartition&)>& assigned,
+                                const std::string& suffix);
 
     /// Directories of partitions under the log directories whose topic is not in `known`: their
     /// data is kept, untouched, until somebody deletes it. The metadata remembers no deleted

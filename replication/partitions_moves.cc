@@ -23,10 +23,10 @@ void Partitions::recover_moves() {
             std::vector<storage::Log::Place> places;
             places.reserve(log_dirs_.size());
             for (size_t other = 0; other < log_dirs_.size(); ++other)
-                places.push_back(place(id, other));
+                if (!shared_[other]->offline()) places.push_back(place(id, other));
             if (const auto done = storage::recover_move(places); !done.ok())
                 spdlog::error("failed to recover {} after an interrupted move: {}",
-                              storage::moving_directory(places[dir]), base::message(done));
+                              storage::moving_directory(place(id, dir)), base::message(done));
         }
     }
 }

@@ -5,6 +5,7 @@
 
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
+#include "storage/destroy.h"
 #include "storage/journal/journal.h"
 #include "storage/lost_records.h"
 
@@ -51,6 +52,28 @@ bool Partitions::others_cover(const replica::Assignment& to, bool has_files) con
     // Without files there is nothing to lose, and min.insync.replicas may need this replica.
     const auto others = std::ssize(row.replicas) - 1;
     return std::ssize(row.isr) >= to.min_isr || (!has_files && std::ssize(row.isr) == others);
+}
+
+base::Status Partitions::rename_orphans(
+    const std::function<bool(const base::TopicPartition&)>& assigned, const std::string& suffix) {
+    for (size_t dir = 0; dir < log_dirs_.size(); ++dir) {
+        ASSIGN_OR_RETURN(auto ids, stored_in(dir));
+        std::erase_if(ids, assigned);
+        if (ids.empty()) continue;
+        // The rows go first: files without rows are a valid log, rows without files are not.
+        storage::WriteBatch rows;
+        for (const auto& id : ids) RETURN_IF_ERROR(storage::remove_rows(place(id, dir), rows));
+        RETURN_IF_ERROR(store_.write(rows, storage::Store::Durability::synced));
+        for (const auto& id : ids) {
+            const std::string path = directory_path(id, dir);
+            RETURN_IF_ERROR(disk_.rename(path, path + suffix));
+            placement_->remove(id);
+            spdlog::warn("kept {}{}: the recovered metadata assigns no such replica to this broker",
+                         path, suffix);
+        }
+        RETURN_IF_ERROR(disk_.sync_directory(log_dirs_[dir]));
+    }
+    return base::ok();
 }
 
 }  // namespace replication

@@ -42,6 +42,7 @@ void Partitions::sync_by(storage::SyncMethod method, const BeforeJournal& before
     // failure, the logs of the remaining directories sync separately, so each sees its own errors.
     bool healthy = true;
     for (size_t i = 0; i < log_dirs_.size(); ++i) {
+        if (shared_[i]->offline()) continue;
         const auto started = start_syncs(i);
         if (!started.ok())
             spdlog::error("log directory {}: partitions are offline, no journal: {}", log_dirs_[i],
@@ -66,6 +67,7 @@ base::Status Partitions::start_syncs(size_t log_dir) {
 /// Retries only on the second attempt to open a log: a replay for each of thousands of logs would
 /// stall startup.
 base::Status Partitions::retry_syncs(size_t log_dir, const base::TopicPartition& for_log) {
+    if (shared_[log_dir]->offline()) return shared_[log_dir]->health();
     if (syncs(log_dir).ready.ok()) return base::ok();
     const std::lock_guard lock(retry_mutex_);
     base::Status ready = syncs(log_dir).ready;

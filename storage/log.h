@@ -235,6 +235,10 @@ class Log {
     virtual base::Result<size_t> apply_retention(base::Offset limit, base::TimestampMs now) = 0;
     /// The same for those that lie below the log start, so that nobody can read them any more.
     virtual base::Result<size_t> remove_deleted(base::Offset limit, base::TimestampMs now) = 0;
+    /// The end of the oldest segment if retention would remove it at a `limit` that high; else -1.
+    virtual base::Offset expired_segment_end(base::TimestampMs now) const = 0;
+    /// The next maintain() deletes the files of removed segments, despite file.delete.delay.ms.
+    virtual void skip_delete_delay() = 0;
     /// Closes the active segment, unless it is empty.
     virtual base::Status roll(base::TimestampMs now) = 0;
     /// Rolls by time if due, and forgets expired producers. Every few seconds.

@@ -54,6 +54,8 @@ class PartitionLog final : public Log {
 
     base::Result<size_t> apply_retention(base::Offset limit, base::TimestampMs now) override;
     base::Result<size_t> remove_deleted(base::Offset limit, base::TimestampMs now) override;
+    base::Offset expired_segment_end(base::TimestampMs now) const override;
+    void skip_delete_delay() override;
     base::Status roll(base::TimestampMs now) override;
     base::Status maintain(base::TimestampMs now) override;
     base::Status checkpoint(base::Offset high_watermark) override;

@@ -207,6 +207,15 @@ base::Result<size_t> PartitionLog::remove_deleted(base::Offset limit, base::Time
     return remove(decide_deleted(facts(), start_, limit), now);
 }
 
+base::Offset PartitionLog::expired_segment_end(base::TimestampMs now) const {
+    const bool expired = decide_retention(facts(), start_, end(), config_, now).remove > 0;
+    return expired ? segments_.front()->end() : -1;
+}
+
+void PartitionLog::skip_delete_delay() {
+    for (auto& deletion : deletions_) deletion.due = at_once;
+}
+
 base::Result<size_t> PartitionLog::remove(const Retention& decided, base::TimestampMs now) {
     if (decided.remove == 0) return 0;
     if (decided.roll_first) RETURN_IF_ERROR(roll(now));

@@ -152,7 +152,7 @@ void add_staleness(const ControllerContact& contact, Problems& out) {
         out.bad("No controller is active.",
                 "Start controllers until a majority of them runs: they elect the active one by "
                 "themselves. Until then nothing can be created or changed, and no partition gets a "
-                "new leader.",
+                "new leader. If a majority has lost its disks: moldau controller recover --help",
                 "controllers");
     else if (!contact.in_session)
         out.bad("This broker has lost its session with the controller.",

@@ -4,10 +4,10 @@
 #include <optional>
 #include <thread>
 
-#include "absl/random/random.h"
 #include "broker/membership/call_outcome.h"
 #include "broker/membership/formation.h"
 #include "broker/membership/initial_users.h"
+#include "broker/membership/peer_query.h"
 #include "controller/quorum/known_topics.h"
 #include "io/run_on.h"
 #include "io/transport/handshakes.h"
@@ -52,12 +52,9 @@ base::Status ClusterMember::open(storage::Store& store, const std::string& clust
                                  const std::function<bool()>& stopping) {
     // Their own pool too: what the quorum writes must not wait for the partitions' syncs.
     shards_ = io::Shards::start(1, 2);
-    quorum::LogStore::Options log;
-    log.id = settings_.id.value;
-    log.cluster_id = cluster_id;
-    log.address = settings_.cluster.address;
-    log.draw = [random = absl::BitGen()]() mutable { return absl::Uniform<uint64_t>(random); };
-    ASSIGN_OR_RETURN(auto opened, quorum::LogStore::open(store, std::move(log)));
+    ASSIGN_OR_RETURN(auto opened, open_metadata_log(store, settings_, cluster_id));
+    recovery_ = std::make_unique<RecoveryGuard>(settings_, store);
+    RETURN_IF_ERROR(recovery_->check_at_start(opened, home(), {.security = security_}, stopping));
     controller::Service::Options options;
     ASSIGN_OR_RETURN(options.initial_users, read_initial_users(settings_, is_blank(opened)));
     if (is_blank(opened)) RETURN_IF_ERROR(form(opened, settings_, home(), stopping, security_));
@@ -159,6 +156,7 @@ void ClusterMember::unreachable(const raft::Member& member, quorum::Trouble trou
         // It is tried again every second.
         if (std::exchange(rejections_[member], why) != why)
             spdlog::warn("peer {} rejected our Raft stream: {}", member.id, why);
+        if (absl::IsAborted(status)) probe(member);
     }
     if (trouble == quorum::Trouble::lost && events_.on_lost) events_.on_lost({member.id});
     // Whatever it has against this node, it is there.
@@ -328,15 +326,38 @@ void ClusterMember::apply_if_outside() {
     if (configuration.has(service_->self()) && !led &&
         rounds_without_leader_ < kRoundsWithoutLeader)
         return;
-    const JoinRequest request{service_->self(), settings_.cluster.address, cluster_id_,
-                              settings_.cluster.controller};
+    const JoinRequest request{service_->self(),
+                              settings_.cluster.address,
+                              cluster_id_,
+                              settings_.cluster.controller,
+                              metadata::supported_features(),
+                              recovery_->current()};
     if (service_->standing().leader == service_->self()) (void)answer(request);
     for (const auto& address : others())
         client_->join(address, -1, request, kApplyPatience,
                       [this](const base::Result<JoinReply>& r) { answered(r); });
 }
 
+void ClusterMember::probe(const raft::Member& member) {
+    const auto address = addresses_.find({member.id});
+    if (address == addresses_.end()) return;
+    client_->join(address->second, member.id, probe_request(service_->self(), settings_),
+                  kApplyPatience, [this](const base::Result<JoinReply>& r) { observe(r); });
+}
+
+void ClusterMember::observe(const base::Result<JoinReply>& reply) {
+    if (!reply.ok() || reply->cluster_id != cluster_id_) return;
+    const auto status = recovery_->observe(*reply, service_->raft().log().last() == 0);
+    if (!status.ok()) return events_.on_failure(status);
+    if (service_->standing().leader) return;
+    const std::string why = recovery_->lost_majority(service_->configuration());
+    if (std::exchange(lost_majority_, why) != why && !why.empty())
+        spdlog::error("[node {}] {}", settings_.id.value, why);
+    if (events_.on_lost_majority) events_.on_lost_majority(why);
+}
+
 void ClusterMember::answered(const base::Result<JoinReply>& reply) {
+    observe(reply);
     if (!reply.ok() || reply->refusal.empty()) return;
     spdlog::debug("node {} rejected our join request: {}", reply->self.id, reply->refusal);
     const auto why = metadata::why_incompatible("this version of Moldau",
@@ -367,12 +388,19 @@ JoinReply ClusterMember::answer(const JoinRequest& request) {
     reply.cluster_id = cluster_id_;
     reply.self = service_->self();
     reply.levels = service_->image()->features();
+    reply.recovery = recovery_->current();
+    reply.last = service_->raft().log().last_position();
+    reply.has_leader = service_->standing().leader.has_value();
     const std::string asker = "node " + std::to_string(request.self.id);
     if (request.cluster_id.empty()) {
         reply.refusal = "the join request has no cluster id";
     } else if (request.cluster_id != cluster_id_) {
         reply.refusal =
             "it belongs to cluster " + request.cluster_id + ", this is cluster " + cluster_id_;
+    } else if (request.recovery != reply.recovery) {
+        reply.refusal =
+            "the quorum was recovered by force, and one of the two nodes has not rejoined it. That "
+            "needs a release after 0.3.0";
     } else if (service_->standing().leader != reply.self) {
         reply.refusal = "not the leader, retry at the active controller";
     } else if (const auto why = metadata::why_incompatible(asker, request.features, reply.levels)) {

@@ -10,6 +10,7 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "broker/membership/link_faults.h"
+#include "broker/membership/recovery_guard.h"
 #include "broker/settings.h"
 #include "controller/quorum/peers.h"
 #include "controller/rpc/client.h"
@@ -44,6 +45,8 @@ class ClusterMember {
         /// The connection to a node broke; and there is one again.
         base::Function<void(base::BrokerId)> on_lost;
         base::Function<void(base::BrokerId)> on_found;
+        /// See RecoveryGuard::lost_majority. Repeated while there is no leader.
+        base::Function<void(const std::string&)> on_lost_majority;
     };
     /// Opens the log. A node with a blank disk founds the cluster together with the other
     /// configured voters, or joins it if there is one; until that is done this blocks, unless
@@ -66,6 +69,8 @@ class ClusterMember {
     /// The topics that this node's disk knew of when it was opened, and how far its log went then.
     const absl::flat_hash_set<base::TopicId>& topics_at_open() const { return topics_at_open_; }
     int64_t index_at_open() const { return index_at_open_; }
+    /// On the home shard.
+    RecoveryGuard& recovery() { return *recovery_; }
     /// As on_addresses tells when they change. On the home shard.
     const std::map<base::BrokerId, std::string>& addresses() const { return addresses_; }
     /// As on_cut tells. On the home shard.
@@ -102,6 +107,9 @@ class ClusterMember {
     void look_after_membership();
     /// Asks the others to be taken in, until it is settled.
     void apply_if_outside();
+    /// Finds out whether a member has rejected our stream because of a recovery or a new disk.
+    void probe(const raft::Member&);
+    void observe(const base::Result<controller::rpc::JoinReply>&);
     void answered(const base::Result<controller::rpc::JoinReply>&);
     void answer(controller::rpc::Call,
                 base::Function<void(base::Result<controller::rpc::CallResult>)>);
@@ -118,6 +126,8 @@ class ClusterMember {
     std::string cluster_id_;
     absl::flat_hash_set<base::TopicId> topics_at_open_;
     int64_t index_at_open_ = 0;
+    std::unique_ptr<RecoveryGuard> recovery_;
+    std::string lost_majority_;  // as logged
     std::unique_ptr<io::Shards> shards_;
     std::unique_ptr<controller::Service> service_;
     std::unique_ptr<controller::rpc::Client> client_;

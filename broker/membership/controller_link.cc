@@ -50,6 +50,8 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
                 return send_remote(round, leader->second, milliseconds(remaining));
             }
         }
+        if (!link_.lost_majority_.empty() && request_->api().key == kafka::ApiKey::describe_quorum)
+            return fail({ErrorCode::request_timed_out, link_.lost_majority_});
         retry_later();
     }
     /// Resends the request to a new leader, since the previous one can no longer decide it.
@@ -171,6 +173,7 @@ void ControllerLink::begin(const std::shared_ptr<Attempt>& attempt) {
 
 void ControllerLink::standing_changed(const quorum::Standing& now) {
     controller_id_ = now.leader ? now.leader->id : -1;
+    if (now.leader) lost_majority_.clear();
     // An upgrade restarts the controller and so ends its term: forget the negotiated versions.
     if (std::exchange(term_, now.term) != now.term) newest_known_.clear();
     for (const auto& attempt : std::set(attempts_)) attempt->leader_changed(now.leader);

@@ -58,6 +58,9 @@ class ControllerLink {
     int32_t controller_id() const { return controller_id_.load(std::memory_order_relaxed); }
     /// On the home shard.
     void standing_changed(const quorum::Standing&);
+    /// Until there is a leader, DescribeQuorum fails at once with this cause, unless it is empty.
+    /// On the home shard.
+    void set_lost_majority(std::string cause) { lost_majority_ = std::move(cause); }
     /// Answers what is still asked with 7, and everything from now on. On the home shard.
     void stop();
 
@@ -77,6 +80,7 @@ class ControllerLink {
     std::map<kafka::ApiKey, kafka::Version> newest_known_;
     raft::Term term_ = 0;  // of that controller
     std::set<std::shared_ptr<Attempt>> attempts_;
+    std::string lost_majority_;
     bool stopped_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/random/random.h"
+#include "base/contains.h"
 #include "config/server_properties.h"
 #include "spdlog/spdlog.h"
 
@@ -89,11 +90,23 @@ base::Status Directories::load(const Settings& settings, const Prepare& prepare)
     cluster_id_ = settings.cluster_id;
     for (const auto& path : paths) {
         RETURN_IF_ERROR(check_not_kafkas(disk_, path));
-        RETURN_IF_ERROR(prepare(path));
-        RETURN_IF_ERROR(add(path));
+        base::Status opened = prepare(path);
+        if (opened.ok()) opened = add(path);
+        if (opened.ok()) continue;
+        const bool dispensable =
+            path != settings.metadata_dir && offline_.size() + 1 < log_dirs_.size();
+        if (!dispensable || !absl::IsUnavailable(opened)) return opened;
+        spdlog::error(
+            "log directory {} is offline until this node restarts: {}. Repair or replace the disk",
+            path, base::message(opened));
+        offline_.push_back(path);
     }
     const auto bare = [](const Directory& d) { return !d.mark.there; };
     const bool no_metadata = bare(directories_.front());
+    // An offline directory may hold data, so the node can't be assumed to be new.
+    if (no_metadata && !offline_.empty())
+        return base::unavailable("a new node can't start while " + offline_.front() +
+                                 " is offline. Repair the disk, or remove it from log.dirs.");
     if (no_metadata && !std::ranges::all_of(directories_, bare))
         return base::data_loss(
             "other directories of this node hold data, but its metadata directory " +
@@ -180,6 +193,7 @@ base::Status Directories::write_mark(const Directory& directory) {
 }
 
 base::Status Directories::set_journaled(const std::string& log_dir, bool journaled) {
+    if (base::contains(offline_, log_dir)) return base::ok();
     Directory& directory = *std::ranges::find(directories_, log_dir, &Directory::path);
     if (directory.mark.journaled == journaled) return base::ok();
     Directory marked = directory;
@@ -199,7 +213,8 @@ std::vector<std::string> Directories::journaled() const {
 std::vector<base::Uuid> Directories::log_dir_ids() const {
     std::vector<base::Uuid> out;
     for (const auto& dir : log_dirs_)
-        out.push_back(std::ranges::find(directories_, dir, &Directory::path)->mark.id);
+        if (!base::contains(offline_, dir))
+            out.push_back(std::ranges::find(directories_, dir, &Directory::path)->mark.id);
     return out;
 }
 

@@ -19,7 +19,7 @@ class Directories {
     /// may be ending, like that of a pod which was deleted by force; kCancelled once `stopping`.
     /// kFailedPrecondition, with both ids, if one is another cluster's or node's, or if it stays in
     /// use or is Apache Kafka's; kDataLoss if data is there but the metadata directory is bare or
-    /// lost its store.
+    /// lost its store. A data directory with an I/O error is left offline, unless it is the last.
     static base::Result<std::unique_ptr<Directories>> open(
         io::Disk&, const Settings&, const std::function<bool()>& stopping = [] { return false; });
 
@@ -40,6 +40,9 @@ class Directories {
     /// What tells a log directory from another in its place, as on a new disk (KIP-858); in the
     /// order of the settings. They have one once they belong to a cluster.
     std::vector<base::Uuid> log_dir_ids() const;
+
+    /// The log directories that could not be opened. They have no lock, no id and no journal.
+    const std::vector<std::string>& offline() const { return offline_; }
 
     /// Whether a journal may have records that the segments in that log directory lack. Versions
     /// that know no journal refuse it then. From any thread, for each directory one at a time.
@@ -76,6 +79,7 @@ class Directories {
     std::vector<std::unique_ptr<io::DirectoryLock>> locks_;
     const std::vector<std::string> log_dirs_;
     std::vector<Directory> directories_;
+    std::vector<std::string> offline_;
 };
 
 }  // namespace broker

@@ -2,13 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <thread>
 
 #include "absl/random/random.h"
+#include "broker/membership/peer_query.h"
 #include "controller/rpc/client.h"
 #include "controller/rpc/endpoint.h"
-#include "io/run_on.h"
 #include "io/transport/server.h"
 #include "spdlog/spdlog.h"
 
@@ -23,7 +22,6 @@ using std::chrono::steady_clock;
 using SecurityPtr = std::shared_ptr<const transport::Security>;
 
 constexpr milliseconds kPause{50};
-constexpr milliseconds kJoinTimeout{1000};  // for one answer
 constexpr std::chrono::seconds kTellEvery{5};
 
 /// Answers others that ask, while this node is blank.
@@ -68,29 +66,6 @@ class Blank {
     std::unique_ptr<transport::Server> server_;
 };
 
-using Replies = std::map<int32_t, base::Result<JoinReply>>;
-
-/// Asks all of the others once.
-Replies ask(controller::rpc::Client& client, io::Shard& home,
-            const std::vector<VoterSettings>& others, const JoinRequest& request) {
-    struct Round {
-        size_t left;
-        base::Function<void(Replies)> done;
-        Replies replies;
-    };
-    return io::wait_for<Replies>([&](auto done) {
-        auto round = std::make_shared<Round>(Round{others.size(), std::move(done), {}});
-        home.post([&, round] {
-            for (const auto& other : others)
-                client.join(other.address, other.id.value, request, kJoinTimeout,
-                            [round, id = other.id.value](base::Result<JoinReply> reply) {
-                                round->replies.emplace(id, std::move(reply));
-                                if (--round->left == 0) round->done(std::move(round->replies));
-                            });
-        });
-    });
-}
-
 class Forming {
   public:
     Forming(quorum::LogStore::Opened& opened, const Settings& settings)
@@ -119,7 +94,7 @@ class Forming {
         return take(id, configuration);
     }
     /// True once this node is of a cluster.
-    base::Result<bool> conclude(const Replies& replies) {
+    base::Result<bool> conclude(const JoinReplies& replies) {
         bool all_blank = true;
         for (const auto& [id, reply] : replies) {
             if (!reply.ok()) {
@@ -165,7 +140,7 @@ class Forming {
     int32_t lowest_ = INT32_MAX;
 };
 
-void tell(const Replies& replies) {
+void tell(const JoinReplies& replies) {
     std::string waiting;
     for (const auto& [id, reply] : replies)
         if (!reply.ok())
@@ -176,6 +151,22 @@ void tell(const Replies& replies) {
 }
 
 }  // namespace
+
+base::Result<quorum::LogStore::Opened> open_metadata_log(storage::Store& store,
+                                                         const Settings& settings,
+                                                         const std::string& cluster_id) {
+    quorum::LogStore::Options log;
+    log.id = settings.id.value;
+    log.cluster_id = cluster_id;
+    log.address = settings.cluster.address;
+    log.draw = [random = absl::BitGen()]() mutable { return absl::Uniform<uint64_t>(random); };
+    return quorum::LogStore::open(store, std::move(log));
+}
+
+raft::Member new_member(const Settings& settings) {
+    absl::BitGen random;
+    return {settings.id.value, base::Uuid::from_random(random(), random())};
+}
 
 bool is_blank(const quorum::LogStore::Opened& opened) {
     return opened.stored.state == raft::HardState{} && opened.stored.last == 0 &&
@@ -191,7 +182,7 @@ base::Status form(quorum::LogStore::Opened& opened, const Settings& settings, io
     controller::rpc::Client client(home, {.security = security});
     auto told = steady_clock::now();
     while (!stopping()) {
-        const auto replies = ask(client, home, forming.others(), forming.request());
+        const auto replies = query_peers(client, home, forming.others(), forming.request());
         auto formed = forming.conclude(replies);
         if (!formed.ok() || *formed) {
             client.stop();

@@ -13,6 +13,13 @@ class Security;
 
 namespace broker {
 
+/// Opens or creates this node's metadata log. `cluster_id`: empty if it is not known.
+base::Result<quorum::LogStore::Opened> open_metadata_log(storage::Store&, const Settings&,
+                                                         const std::string& cluster_id);
+
+/// This node with a new incarnation.
+raft::Member new_member(const Settings&);
+
 /// Whether the member that was opened has taken part in no cluster yet.
 bool is_blank(const quorum::LogStore::Opened&);
 

@@ -24,10 +24,11 @@ namespace {
 /// killed, and others take over. To stop in order it would have to write. A program that is too old
 /// for what the log says ends likewise: it can't follow the cluster either.
 [[noreturn]] void end_process(const base::Status& why) {
-    spdlog::critical(
-        "{}, ending the process: {}",
-        absl::IsFailedPrecondition(why) ? "metadata version not supported" : "metadata log failed",
-        base::message(why));
+    spdlog::critical("{}, ending the process: {}",
+                     absl::IsFailedPrecondition(why) ? "metadata version not supported"
+                     : absl::IsAborted(why)          ? "quorum replaced"
+                                                     : "metadata log failed",
+                     base::message(why));
     spdlog::default_logger()->flush();
     std::_Exit(EXIT_FAILURE);
 }
@@ -77,6 +78,9 @@ base::Status Node::Parts::open_member() {
     };
     events.on_failover = [this](const controller::Failover& one) { monitor->failed_over(one); };
     events.on_failure = end_process;
+    events.on_lost_majority = [this](const std::string& cause) {
+        if (link) link->set_lost_majority(cause);
+    };
     events.on_addresses = [this](const auto& addresses) {
         if (security) security->set_members(addresses);
         if (replicates_) streams.set_addresses(addresses);
@@ -141,7 +145,8 @@ base::Status Node::Parts::open_broker() {
     shards = io::Shards::start(count, settings.blocking_threads + 2 * settings.log_dirs.size());
     locals = make_locals(*shards, settings);
     partitions = std::make_unique<replication::Partitions>(
-        *shards, *disk, *store, settings.id, settings.log_dirs, settings.storage_reserve_bytes);
+        *shards, *disk, *store, settings.id, settings.log_dirs, settings.storage_reserve_bytes,
+        directories->offline());
     partitions->sync_by(
         settings.sync_method,
         [this](const std::string& log_dir) { return directories->set_journaled(log_dir, true); },

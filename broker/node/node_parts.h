@@ -149,6 +149,7 @@ class Node::Parts {
     void disconnect_replicas();
     base::Status wait_for_cluster();
     base::Result<int64_t> register_broker();
+    base::Status keep_orphans(int64_t broker_epoch);
     base::Status catch_up_to(int64_t index, const char* what);
     base::Result<int64_t> enter_service();
     base::Status stop_broker();

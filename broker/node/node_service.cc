@@ -5,6 +5,7 @@
 #include "broker/console/console.h"
 #include "broker/membership/clean_stop.h"
 #include "broker/node/node_parts.h"
+#include "broker/replicas/assignments.h"
 #include "broker/replicas/cleaning.h"
 #include "broker/replicas/move_options.h"
 #include "broker/replicas/set_aside.h"
@@ -87,6 +88,25 @@ base::Result<int64_t> Node::Parts::enter_service() {
     return **index;
 }
 
+/// After a forced recovery, a replica that the metadata does not assign here may be the only copy.
+base::Status Node::Parts::keep_orphans(int64_t broker_epoch) {
+    RecoveryGuard& recovery = member->recovery();
+    if (!io::run_on(home(), [&] { return recovery.rejoining(); })) return base::ok();
+    metadata::ImagePtr image;
+    RETURN_IF_ERROR(wait_until("for the recovered metadata", [&] {
+        image = member->service().image();
+        return image->position().index >= broker_epoch;
+    }));
+    const auto assigned = [&](const base::TopicPartition& id) {
+        const auto* p = image->partition(id);
+        return p != nullptr && has_replica(*p, settings.id);
+    };
+    RETURN_IF_ERROR(
+        partitions->rename_orphans(assigned, fmt::format(".orphaned-{}", broker_epoch)));
+    if (!directories->offline().empty()) return base::ok();  // repeated when those are back
+    return io::run_on(home(), [&] { return recovery.finish_rejoin(); });
+}
+
 /// Takes this broker's place in the cluster: registered, logs recovered, then in service.
 base::Status Node::Parts::join() {
     io::run_on(home(), [this] {
@@ -97,6 +117,7 @@ base::Status Node::Parts::join() {
     ASSIGN_OR_RETURN(const int64_t epoch, register_broker());
     monitor->enter(probes::Stage::recovering);
     RETURN_IF_ERROR(forget_clean_stop(*store));
+    RETURN_IF_ERROR(keep_orphans(epoch));
     load_reporter = std::make_shared<LoadReporter>(
         LoadReporter::Dependencies{settings, home(), *shards, *disk, *partitions, *link},
         [this](const metadata::Image& image, Throttled::Inflows inflows) {

@@ -42,6 +42,7 @@ void count_brokers(const Survey& survey, Health& out) {
         const bool may_be_stopped = broker && (broker->is_fenced || base::contains(out.left, *id));
         if (!w.answers() && !may_be_stopped)
             out.silent.push_back({id, w.address.text(), w.silence});
+        if (!w.lost_majority.empty()) out.lost_majority = w.lost_majority;
         if (w.mixed && id) out.mixed.push_back(*id);
         for (const std::string& warning : w.certificate_warnings)
             if (id)
@@ -214,6 +215,7 @@ std::vector<std::string> Health::what_to_do() const {
         return {
             "Start the brokers, or name others: -b HOST:PORT, or the environment variable "
             "MOLDAU_BROKERS."};
+    if (!controller && !lost_majority.empty()) return {lost_majority};
     std::vector<std::string> out;
     const bool silent_brokers =
         std::ranges::any_of(silent, [](const Silent& s) { return s.broker.has_value(); });
@@ -221,7 +223,7 @@ std::vector<std::string> Health::what_to_do() const {
         out.emplace_back(
             "Start controllers until a majority of them runs: they elect the active one by "
             "themselves. Until then, nothing can be created or changed, and no partition gets a "
-            "new leader.");
+            "new leader. If a majority has lost its disks: moldau controller recover --help");
     if (silent_brokers || !cut_off.empty() || !unheard.empty())
         out.emplace_back(
             "Check the logs of those that are not reached, and the network between them.");

@@ -31,6 +31,7 @@ struct Health {
     std::vector<int32_t> cordoned, leaving;
     std::vector<int32_t> left;  // leaving and empty: they may be stopped
     std::optional<int32_t> controller;
+    std::string lost_majority;     // see Witness
     std::optional<int32_t> epoch;  // nothing: the brokers don't tell
     size_t answering = 0;          // of the brokers that were asked
     std::vector<Silent> silent;    // those that were asked and did not, but for fenced ones

@@ -46,7 +46,14 @@ base::Status ask(Witness& witness, const Access& access, Deadline deadline) {
     }
     // Between two controllers there is none for a moment.
     const auto quorum = client.retry([&]() -> base::Result<Quorum> {
-        ASSIGN_OR_RETURN(Quorum out, describe_quorum(client));
+        auto described = describe_quorum(client);
+        // Kafka's protocol has no error code for this.
+        const std::string error = base::message(described.status());
+        if (const size_t at = error.find("The majority is lost"); at != std::string::npos) {
+            witness.lost_majority = error.substr(at, error.find('\n', at) - at);
+            return base::data_loss(witness.lost_majority);
+        }
+        ASSIGN_OR_RETURN(Quorum out, std::move(described));
         if (out.leader_id < 0) return absl::AbortedError("no controller is active");
         return out;
     });

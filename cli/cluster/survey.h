@@ -21,6 +21,7 @@ struct Witness {
     bool quorum_known = true;      // false: brokers of its kind know no quorum
     bool mixed = false;            // its controller listener takes connections without TLS too
     std::vector<std::string> certificate_warnings = {};
+    std::string lost_majority = {};  // the cause and the remedy, if it knows of one
 
     bool answers() const { return silence.empty(); }
 };

@@ -58,6 +58,10 @@ base::Status remove_voter(KafkaClient& client, const Quorum& quorum, int32_t id)
     request.voter_id = id;
     request.voter_directory_id = find_member(quorum.voters, id)->replica_directory_id;
     ASSIGN_OR_RETURN(const auto response, client.call<kafka::RemoveRaftVoterResponse>(request));
+    // An active controller that removes itself may resign before it responds. The request is then
+    // repeated at its successor.
+    if (id == quorum.leader_id && response.error_code == kafka::ErrorCode::voter_not_found)
+        return base::ok();
     return check_error(response, "can't take " + node_text(id) + " out of the controllers");
 }
 

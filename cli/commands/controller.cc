@@ -124,6 +124,7 @@ void add_controller(CLI::App& app, Chosen& chosen) {
                      "The node to add (default: the first that has the controller role)")
         ->check(at_least(0));
     add_controller_transfer(*controller, chosen);
+    add_controller_recover(*controller, chosen);
 }
 
 }  // namespace cli

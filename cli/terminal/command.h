@@ -91,6 +91,7 @@ void add_cluster_features(CLI::App& cluster, Chosen& chosen);
 void add_cluster_resize(CLI::App& cluster, Chosen& chosen);
 void add_config_explain(CLI::App& config, Chosen& chosen);
 void add_config_migrate(CLI::App& config, Chosen& chosen);
+void add_controller_recover(CLI::App& controller, Chosen& chosen);  // also rejoin
 void add_controller_transfer(CLI::App& controller, Chosen& chosen);
 void add_group_seek(CLI::App& group, Chosen& chosen);
 void add_group_view(CLI::App& group, Chosen& chosen);           // list and describe

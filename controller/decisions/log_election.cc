@@ -4,6 +4,7 @@
 #include <tuple>
 #include <vector>
 
+#include "controller/decisions/recovery.h"
 #include "metadata/partition_state.h"
 
 namespace controller {
@@ -56,6 +57,20 @@ const LogReport* best_log(const Reports& all, Reports witnesses, bool alone) {
     return longer.empty() ? base : longest(longer);
 }
 
+/// After a forced recovery of the quorum, lost metadata may have made any replica the only one in
+/// sync. So every replica must report, and no election is safe.
+std::optional<LogElection> elect_after_recovery(const metadata::Partition& p,
+                                                const LogElectionRules& rules,
+                                                const Reports& reports, bool has_witness) {
+    const LogReport* winner = longest(reports);
+    const bool complete = has_witness && reports.size() == p.replicas.size();
+    // Even by force, a blank replica does not win while one that was in sync may return.
+    const bool blank = !has_witness && winner->end == 0 && !p.last_known_elr.empty();
+    if (complete || (rules.forced && !blank && rules.pending.empty()))
+        return LogElection{winner->broker, false};
+    return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<LogElection> elect_by_logs(const metadata::Partition& p,
@@ -69,6 +84,7 @@ std::optional<LogElection> elect_by_logs(const metadata::Partition& p,
         if (contains(holders, id)) witnesses.push_back(report);
     }
     if (all.empty()) return std::nullopt;
+    if (awaits_recovery_election(p)) return elect_after_recovery(p, rules, all, !witnesses.empty());
     const bool all_holders = !witnesses.empty() && witnesses.size() == holders.size();
     const LogReport* best = best_log(all, witnesses, witnesses.size() == 1 && !all_holders);
     // With write.caching, a crash may lose committed records on every witness.

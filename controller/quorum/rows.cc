@@ -62,6 +62,37 @@ base::Status Member::check(int32_t id, const std::string& cluster) const {
     return base::ok();
 }
 
+std::string Recovery::encode() const {
+    std::string body;
+    put(body, static_cast<uint8_t>((may_discard ? 1 : 0) | (rejoining ? 2 : 0)));
+    for (const auto* recovery : {&current, &latest}) {
+        put(body, recovery->number);
+        put_member(body, recovery->founder);
+        put(body, recovery->parent.hi);
+        put(body, recovery->parent.lo);
+        put(body, recovery->base.index);
+        put(body, recovery->base.term);
+    }
+    return seal(kRecovery, body);
+}
+
+base::Result<Recovery> Recovery::decode(std::string_view row) {
+    static const std::string what = "its forced recovery (row m/recovery)";
+    ASSIGN_OR_RETURN(auto in, unseal(kRecovery, row, what));
+    const auto flags = in.get<uint8_t>();
+    Recovery out{.may_discard = (flags & 1) != 0, .rejoining = (flags & 2) != 0};
+    for (auto* recovery : {&out.current, &out.latest}) {
+        recovery->number = in.get<int32_t>();
+        recovery->founder = take_member(in);
+        recovery->parent.hi = in.get<uint64_t>();
+        recovery->parent.lo = in.get<uint64_t>();
+        recovery->base.index = in.get<raft::Index>();
+        recovery->base.term = in.get<raft::Term>();
+    }
+    if (!in.ok()) return unreadable(what);
+    return out;
+}
+
 std::string State::encode() const {
     std::string body;
     put(body, hard.term);

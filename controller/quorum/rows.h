@@ -6,6 +6,7 @@
 
 #include "base/status.h"
 #include "controller/raft/message.h"
+#include "controller/raft/recovery.h"
 #include "controller/raft/types.h"
 
 /// The rows that a Raft member keeps in the node's Store, format 2. Each begins with a CRC-32C of
@@ -18,6 +19,8 @@
 ///                          format less one
 ///   m/snapshot             index 8, term 8, chunks 4, format 4, generation 8, then the
 ///                          configuration as it was there (raft::Configuration::encode)
+///   m/recovery             flags 1, then two recoveries: number 4, founder: id 4, incarnation 16;
+///                          parent 16, base: index 8, term 8. Only after a forced recovery
 ///   m/chunk/ generation 8, number 4    a part of a snapshot: a serialized moldau.metadata.v1.Entry
 ///   m/entry/ index 8       term 8, kind 1, then the data: of kind 1 a serialized
 ///                          moldau.metadata.v1.Entry
@@ -33,6 +36,7 @@ constexpr std::string_view kAll = "m/";
 constexpr std::string_view kMember = "m/member";
 constexpr std::string_view kState = "m/state";
 constexpr std::string_view kSnapshot = "m/snapshot";
+constexpr std::string_view kRecovery = "m/recovery";
 constexpr std::string_view kChunks = "m/chunk/";
 constexpr std::string_view kEntries = "m/entry/";
 
@@ -65,6 +69,18 @@ struct Snapshot {
     std::string encode() const;
     /// kFailedPrecondition if another version wrote it.
     static base::Result<Snapshot> decode(std::string_view row);
+};
+
+struct Recovery {
+    raft::Recovery current = {};  // that the log descends from
+    /// The latest that this node has heard of. While it differs, the node must not run Raft.
+    raft::Recovery latest = {};
+    bool may_discard = false;  // the operator has given up the entries that `latest` lacks
+    bool rejoining = false;    // the replicas on disk are not checked against `current` yet
+
+    bool superseded() const { return latest != current; }
+    std::string encode() const;
+    static base::Result<Recovery> decode(std::string_view row);
 };
 
 std::string entry_key(raft::Index);

@@ -1,10 +1,12 @@
 #pragma once
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "base/ids.h"
 #include "controller/decisions/requester.h"
+#include "controller/raft/recovery.h"
 #include "controller/raft/types.h"
 #include "metadata/features.h"
 
@@ -42,6 +44,7 @@ struct JoinRequest {
     std::string cluster_id;  // empty: its disk is blank
     bool voter = false;      // a controller; otherwise a mere broker, which never votes
     metadata::Features features = metadata::supported_features();
+    raft::Recovery recovery = {};
 
     bool operator==(const JoinRequest&) const = default;
 };
@@ -51,6 +54,9 @@ struct JoinReply {
     raft::Member self;             // who answers
     std::string refusal;           // why it does not take the asker in; empty if it does
     metadata::Levels levels = {};  // of the cluster
+    raft::Recovery recovery = {};
+    std::optional<raft::Position> last = {};  // of its metadata log; older releases omit it
+    bool has_leader = false;
 
     bool operator==(const JoinReply&) const = default;
 };

@@ -40,6 +40,22 @@ base::Result<std::string> taken(std::string* text) {
     return std::move(*text);
 }
 
+void put_recovery(v1::Recovery& out, const raft::Recovery& recovery) {
+    out.set_number(recovery.number);
+    wire::put(*out.mutable_founder(), recovery.founder);
+    wire::put(*out.mutable_parent(), recovery.parent);
+    out.set_base_index(recovery.base.index);
+    out.set_base_term(recovery.base.term);
+}
+
+raft::Recovery parse_recovery(const v1::Recovery& in) {
+    if (in.number() <= 0) return {};
+    return {in.number(),
+            wire::taken(in.founder()),
+            wire::taken(in.parent()),
+            {in.base_index(), in.base_term()}};
+}
+
 }  // namespace
 
 std::string encode(const Call& call) {
@@ -73,6 +89,7 @@ std::string encode(const JoinRequest& request) {
     out.set_cluster_id(request.cluster_id);
     out.set_voter(request.voter);
     wire::put(*out.mutable_features(), request.features);
+    if (request.recovery.number > 0) put_recovery(*out.mutable_recovery(), request.recovery);
     return out.SerializeAsString();
 }
 
@@ -82,6 +99,12 @@ std::string encode(const JoinReply& reply) {
     wire::put(*out.mutable_self(), reply.self);
     out.set_refusal(reply.refusal);
     for (const auto& [name, level] : reply.levels) (*out.mutable_feature_levels())[name] = level;
+    if (reply.recovery.number > 0) put_recovery(*out.mutable_recovery(), reply.recovery);
+    if (reply.last) {
+        out.set_last_index(reply.last->index);
+        out.set_last_term(reply.last->term);
+    }
+    out.set_has_leader(reply.has_leader);
     return out.SerializeAsString();
 }
 
@@ -131,6 +154,7 @@ base::Result<JoinRequest> decode_join_request(std::string_view bytes) {
     ASSIGN_OR_RETURN(out.address, taken(in.mutable_address()));
     ASSIGN_OR_RETURN(out.cluster_id, taken(in.mutable_cluster_id()));
     ASSIGN_OR_RETURN(out.features, wire::taken(in.features()));
+    out.recovery = parse_recovery(in.recovery());
     return out;
 }
 
@@ -141,6 +165,9 @@ base::Result<JoinReply> decode_join_reply(std::string_view bytes) {
     ASSIGN_OR_RETURN(out.self, taken(in.self()));
     out.cluster_id = std::move(*in.mutable_cluster_id());
     out.refusal = std::move(*in.mutable_refusal());
+    out.recovery = parse_recovery(in.recovery());
+    if (in.has_last_index()) out.last = raft::Position{in.last_index(), in.last_term()};
+    out.has_leader = in.has_leader();
     for (const auto& [name, level] : in.feature_levels()) {
         ASSIGN_OR_RETURN(out.levels[name], taken(level, "a feature level"));
     }

@@ -25,6 +25,11 @@ struct TwoDisks final : io::MemoryDisk {
         if (!has_volumes) return base::precondition(path + ": syncfs reports no failures");
         return MemoryDisk::volume(path);
     }
+    base::Result<std::unique_ptr<io::DirectoryLock>> lock(const std::string& path) override {
+        if (path == dead) return base::unavailable(path + ": Input/output error");
+        return MemoryDisk::lock(path);
+    }
+    std::string dead;  // a directory that can't be opened at startup
     std::atomic<uint64_t> free_on_first = uint64_t{2} << 30;
     std::atomic<uint64_t> free_on_second = uint64_t{1} << 30;
     std::atomic<bool> has_volumes = true;
@@ -91,6 +96,36 @@ class DiskTest : public NodeTest {
 
     std::shared_ptr<TwoDisks> disks = std::make_shared<TwoDisks>();
 };
+
+TEST_F(DiskTest, ADirectoryThatIsDeadAtStartupIsOfflineUntilItReturns) {
+    for (const char* topic : {"healthy", "hit"}) {
+        create_topic(topic);
+        ASSERT_EQ(produce_to(topic, "0"), ErrorCode::none);
+    }
+    stop();
+    disks->dead = "/second";
+    start();
+    EXPECT_EQ(log_dirs().at(1).error_code, ErrorCode::kafka_storage_error);
+    EXPECT_EQ(values("healthy"), std::vector<std::string>{"0"});
+    EXPECT_NE(produce_to("hit", "1"), ErrorCode::none) << "a sole replica must not restart empty";
+    create_topic("new");
+    EXPECT_EQ(produce_to("new", "0"), ErrorCode::none);
+
+    stop();
+    disks->dead.clear();
+    start();
+    ASSERT_TRUE(comes_to("hit", ErrorCode::none));
+    EXPECT_EQ(values("hit"), (std::vector<std::string>{"0", "x"}));
+}
+
+TEST_F(DiskTest, ANodeNeedsItsMetadataDirectoryAndOneLogDirectory) {
+    stop();
+    disks->dead = settings_.metadata_dir;
+    EXPECT_TRUE(absl::IsUnavailable(broker::Directories::open(*disks, settings_).status()));
+    disks->dead = "/second";
+    settings_.log_dirs = {"/second"};
+    EXPECT_TRUE(absl::IsUnavailable(broker::Directories::open(*disks, settings_).status()));
+}
 
 TEST_F(DiskTest, AFailedSyncFencesItsDirectoryAndNothingAcknowledgedIsLost) {
     create_topic("hit");
