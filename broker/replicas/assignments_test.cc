@@ -81,7 +81,26 @@ TEST_F(AssignmentsTest, APausedCopyIsReadOnlyAndKeepsItsEpochs) {
     EXPECT_EQ(got.link, "old");
     EXPECT_EQ(got.reversal_epoch, 3);
     EXPECT_EQ(got.reversal_offset, 70);
-    EXPECT_TRUE(got.follows_start);
+    EXPECT_FALSE(got.follows_start) << "a reversed topic keeps its own retention";
+}
+
+TEST_F(AssignmentsTest, ACopyFollowsTheStartAndAFullListOfTornTransactionsCoversAllProducers) {
+    const metadata::Link link{.name = "old", .id = {3, 4}};
+    decide(
+        {metadata::link_record(link), metadata::copy_record(kAssignedTopic, {link.name, link.id})});
+    const auto assigned = [this](const metadata::CopiedPartition& partition) {
+        decide({metadata::copied_partition_record(kAssignedTopic, 0, partition)});
+        const config::Configs statics;
+        const config::ConfigView configs(*image, kAssignee, statics);
+        const auto topic = image->topic(kAssignedTopic);
+        return assignment(*image, configs, *topic, *topic->partition(0), kAssignee).copy;
+    };
+    EXPECT_TRUE(assigned({}).follows_start);
+    metadata::CopiedPartition reversed{.reversal_epoch = 3, .reversal_offset = 70};
+    for (int64_t id = 0; id < 15; ++id) reversed.torn.push_back({id, 2 * id});
+    EXPECT_EQ(assigned(reversed).torn.size(), 15U);
+    reversed.torn.push_back({15, 40});
+    EXPECT_EQ(assigned(reversed).torn.at(-1), 40);
 }
 
 TEST_F(AssignmentsTest, AChangedBrokerConcernsThePartitionsOfWhichItHasAReplica) {

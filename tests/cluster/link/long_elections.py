@@ -52,8 +52,7 @@ def test_a_java_group_continues_although_the_sources_epoch_is_higher(three: Sour
     assert [offset for offset, _ in read_in_group(destination.address(), "epochs", 3)] == [3, 4, 5]
 
 
-def test_new_producers_with_the_ids_of_old_ones_after_a_failover(three: SourceKafka, destination: Cluster) -> None:
-    """Both clusters count producer ids from 0, or from a multiple of 1,000."""
+def test_new_producers_after_a_failover_with_an_open_transaction(three: SourceKafka, destination: Cluster) -> None:
     three.create_topic("torn")
     old = [f"old {number}" for number in range(5)]
     for value in old:
