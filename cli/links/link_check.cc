@@ -71,9 +71,11 @@ class LinkChecker {
     }
 
     void check_selection() {
-        add_for(source_.unlisted_topics, blocker,
-                "these topics don't exist at the source, or are hidden from this user",
-                "Correct --topic, or grant Read and DescribeConfigs on them.");
+        add_for(source_.unlisted_topics.hidden, blocker,
+                "the source hides these topics from this user",
+                "Grant Read and DescribeConfigs on them.");
+        add_for(source_.unlisted_topics.absent, warning, "these topics don't exist at the source",
+                "Correct --topic, unless they will be created later.");
         add_for(source_.reserved_topics, note, "a pattern does not select names that begin with __",
                 "To copy one, name it in full: --topic '*' --topic NAME");
         if (settings_.start_timestamp != config::LinkSettings::earliest &&

@@ -8,6 +8,7 @@
 #include "io/shard.h"
 #include "kafka_client/settings.h"
 #include "link/group_probe.h"
+#include "link/sync_topics.h"
 
 namespace cli {
 namespace {
@@ -129,6 +130,18 @@ base::Result<std::vector<std::string>> hidden_group_patterns(KafkaClient& source
     ASSIGN_OR_RETURN(const auto response, source.call<kafka::DescribeGroupsResponse>(
                                               links::group_probe(settings.groups)));
     return links::denied_patterns(settings.groups, response);
+}
+
+base::Result<UnlistedTopics> find_unlisted_topics(KafkaClient& source,
+                                                  const kafka::MetadataResponse& listed,
+                                                  const config::LinkSettings& settings) {
+    ASSIGN_OR_RETURN(const auto named, source.metadata(links::unlisted_topics(listed, settings)));
+    UnlistedTopics out;
+    for (const auto& topic : named.topics) {
+        const bool hidden = topic.error_code == kafka::ErrorCode::topic_authorization_failed;
+        (hidden ? out.hidden : out.absent).push_back(topic.name.value_or(""));
+    }
+    return out;
 }
 
 base::Status source_failure(const base::Status& status) {

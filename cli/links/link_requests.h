@@ -39,6 +39,14 @@ base::Result<KafkaClient> connect_to_source(const std::string& bootstrap,
 /// The link's patterns of groups that this user may not describe in full.
 base::Result<std::vector<std::string>> hidden_group_patterns(KafkaClient& source,
                                                              const config::LinkSettings&);
+/// The topics that a link names in full, and that the source does not list.
+struct UnlistedTopics {
+    std::vector<std::string> hidden = {};  // this user may not describe them
+    std::vector<std::string> absent = {};
+};
+base::Result<UnlistedTopics> find_unlisted_topics(KafkaClient& source,
+                                                  const kafka::MetadataResponse& listed,
+                                                  const config::LinkSettings&);
 /// Marks a failure as the source's, and adapts its remedy.
 base::Status source_failure(const base::Status&);
 

@@ -64,17 +64,10 @@ class LinkVerifier {
         for (const Topic& topic : metadata.topics) {
             const std::string name = topic.name.value_or("");
             source_partitions_[name] = std::ssize(topic.partitions);
-            if (options_.whole_link && links::is_selected(topic, settings_) &&
-                !base::contains(link_.deleted_topics, name) &&
-                std::ranges::count(link_.topics, name, &DescribedCopy::name) == 0)
+            if (options_.whole_link && links::is_selected(topic, settings_) && lacks_copy(name))
                 out_.differences.push_back(name + ": the source has it, and the link does not");
         }
-        for (const std::string& name : links::unlisted_topics(metadata, settings_))
-            if (options_.whole_link && !base::contains(link_.deleted_topics, name) &&
-                std::ranges::count(link_.topics, name, &DescribedCopy::name) == 0)
-                differ(name,
-                       "the link names it, but the source has no such topic, or hides it from this "
-                       "user");
+        if (options_.whole_link) RETURN_IF_ERROR(add_unlisted_topics(metadata));
         for (const DescribedCopy& topic : link_.topics) {
             progress_.tell("comparing topics",
                            static_cast<int>(100 * out_.topics.size() / link_.topics.size()));
@@ -113,6 +106,24 @@ class LinkVerifier {
     }
     void differ(const std::string& subject, const std::string& text) {
         out_.differences.push_back(subject + ": " + text);
+    }
+
+    base::Status add_unlisted_topics(const kafka::MetadataResponse& listed) {
+        ASSIGN_OR_RETURN(const auto unlisted, at_source([&] {
+                             return find_unlisted_topics(source_, listed, settings_);
+                         }));
+        for (const std::string& name : unlisted.hidden)
+            if (lacks_copy(name))
+                differ(name, "the link names it, but the source hides it from this user");
+        for (const std::string& name : unlisted.absent)
+            if (lacks_copy(name))
+                out_.notes.push_back(name +
+                                     ": the link names it, but the source has no such topic");
+        return base::ok();
+    }
+    bool lacks_copy(const std::string& topic) const {
+        return !base::contains(link_.deleted_topics, topic) &&
+               std::ranges::count(link_.topics, topic, &DescribedCopy::name) == 0;
     }
 
     /// The options that decide which records a topic accepts and keeps.

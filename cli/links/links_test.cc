@@ -327,14 +327,14 @@ TEST(LinkCheck, NamesWhatWouldChangeOrStayBehind) {
                    {.name = "forecasts",
                     .inherited = {{.name = "message.timestamp.difference.max.ms", .value = "99"}}}},
         .broker_options = std::vector<Config>(),
-        .unlisted_topics = {"hidden"},
+        .unlisted_topics = {.hidden = {"hidden"}, .absent = {"absent"}},
         .reserved_topics = {"__heartbeat"}};
     const TargetSurvey target{
         .broker_options = {{.name = "log.message.timestamp.after.max.ms", .value = "5"}}};
     std::string named;
     for (const auto& finding : check_link(source, target, settings_for({})).findings)
         named += finding.text.substr(finding.text.rfind(' '));
-    EXPECT_EQ(named, " hidden hanging replicated forecasts __heartbeat");
+    EXPECT_EQ(named, " hidden hanging absent replicated forecasts __heartbeat");
 }
 
 }  // namespace

@@ -63,7 +63,8 @@ class SourceSurveyor {
                      settings_.topics.matches(name))
                 out_.reserved_topics.push_back(name);
         }
-        out_.unlisted_topics = links::unlisted_topics(metadata, settings_);
+        ASSIGN_OR_RETURN(out_.unlisted_topics,
+                         query([&] { return find_unlisted_topics(source_, metadata, settings_); }));
         std::ranges::sort(out_.topics, {}, &SourceSurvey::Topic::name);
         ASSIGN_OR_RETURN(out_.groups, query([&] { return list_groups(source_); }));
         std::erase_if(out_.groups, [&](const ListedGroup& group) {

@@ -34,8 +34,8 @@ struct SourceSurvey {
     std::vector<std::string> hidden_groups;  // patterns that the user may not describe
     std::optional<std::vector<Config>> broker_options;  // of one broker, without defaults
     std::optional<int64_t> acls, scram_users;
-    std::optional<int64_t> bytes_per_second;     // of a short read by this process
-    std::vector<std::string> unlisted_topics{};  // named in full, and absent or hidden
+    std::optional<int64_t> bytes_per_second;  // of a short read by this process
+    UnlistedTopics unlisted_topics{};
     std::vector<std::string> reserved_topics{};  // match a pattern, but begin with "__"
 };
 
