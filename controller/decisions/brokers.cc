@@ -73,13 +73,12 @@ Records entering(const State& state, const Broker& broker) {
 struct Kept {
     bool all = true;
     bool none = false;
-    bool replaced = false;  // one is gone, and another is new
 };
 Kept kept(const std::vector<base::Uuid>& old, const std::vector<base::Uuid>& now) {
     if (old.empty() || now.empty()) return {};
     const auto same = static_cast<size_t>(
         std::ranges::count_if(old, [&](const auto& id) { return contains(now, id); }));
-    return {same == old.size(), same == 0, same < old.size() && same < now.size()};
+    return {same == old.size(), same == 0};
 }
 
 /// Partitions may still count on an unregistered id. Only its former disks can vouch for them.
@@ -95,8 +94,7 @@ Kept kept_since_unregistration(const metadata::Image& image, const Registration&
 Shift::Kind leaving(const metadata::Image& image, const Broker* old, const Registration& r) {
     const Kept dirs =
         old ? kept(old->log_dirs, r.broker.log_dirs) : kept_since_unregistration(image, r);
-    // The replaced directory may have had the store, without which lost logs look like empty ones.
-    if (dirs.none || (dirs.replaced && r.previous_epoch < 0)) return Shift::leaves_blank;
+    if (dirs.none) return Shift::leaves_blank;
     const bool orderly = old && old->epoch == r.previous_epoch && dirs.all;
     return orderly ? Shift::leaves : Shift::leaves_unclean;
 }

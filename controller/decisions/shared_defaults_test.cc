@@ -219,14 +219,6 @@ TEST_F(SharedDefaultsTest, AtOlderLevelsAnUnknownDiskIsNoWitness) {
     EXPECT_EQ(witnesses(), BrokerIds{k1});
 }
 
-TEST_F(SharedDefaultsTest, ABrokerWithOneOfTwoDisksReplacedIsNoWitness) {
-    for (const auto id : {k0, k1, k2}) start(id, {}, {{1, 1}, {1, 2}});
-    add_offline_partition();
-    start(k0, {}, {{2, 2}, {1, 2}});
-    start(k1, {}, {{1, 1}, {1, 2}, {1, 3}});
-    EXPECT_EQ(witnesses(), BrokerIds{k1});
-}
-
 TEST_F(SharedDefaultsTest, AStoredRecordOfLevel13IsRead) {
     v1::Record record;
     ASSERT_TRUE(record.ParseFromString(absl::HexStringToBytes(
