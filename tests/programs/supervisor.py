@@ -23,6 +23,7 @@ COMMANDS = {
 
 RESTART_SECONDS = 0.5
 IDLE_SECONDS = 30  # many times the duration of a failover
+START_SECONDS = 90  # until the first commit; on a busy machine a JVM needs 30 s to start
 DUMP_SECONDS = 1
 LONG_PAUSE_SECONDS = 5  # a longer pause is reported immediately
 TAIL_LINES = 30
@@ -90,9 +91,10 @@ class Client:
 
     def replace_if_idle(self) -> None:
         """Kills a stalled client after requesting a stack dump. Call it only while the client has work."""
-        if time.monotonic() < self.idle_since + IDLE_SECONDS:
+        seconds = IDLE_SECONDS if self.committed else START_SECONDS
+        if time.monotonic() < self.idle_since + seconds:
             return
-        self.report(f"{self.name} has committed nothing for {IDLE_SECONDS} s, and is killed: see {self.log}")
+        self.report(f"{self.name} has committed nothing for {seconds} s, and is killed: see {self.log}")
         self.idle_since = time.monotonic()
         process = self.process
         process.send_signal(signal.SIGQUIT)  # Java and Python print their stacks
