@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "replication/partitions.h"
+#include "replication/placement.h"
 #include "spdlog/spdlog.h"
 #include "storage/destroy.h"
 #include "storage/journal/journal.h"
