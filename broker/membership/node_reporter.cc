@@ -8,7 +8,9 @@ namespace broker {
 namespace {
 
 constexpr std::chrono::milliseconds kNodeReportInterval{2000};
-constexpr std::chrono::milliseconds kNodeReportBackoff{100};
+constexpr std::chrono::milliseconds kNodeReportBackoff{20};
+/// Lasts longer than the other nodes' interval. Nodes of older releases never report.
+constexpr int kMaxUncomparedReports = 125;
 
 }  // namespace
 
@@ -45,7 +47,11 @@ void NodeReporter::receive(const Response& outcome) {
         io::set_cluster_time(std::nullopt);
         had_majority_ = false;
     }
-    has_reported_ = has_reported_ || !kafka::retriable(code);
+    // The active controller's own clock may be the only one that it has heard so far.
+    const bool uncompared = code == kafka::ErrorCode::none && !had_majority_ &&
+                            link_.controller_id() == request_.node_id;
+    if (!has_reported_ && !kafka::retriable(code))
+        has_reported_ = !uncompared || ++uncompared_reports_ > kMaxUncomparedReports;
     timer_ =
         home_.after(has_reported_ ? kNodeReportInterval : kNodeReportBackoff, [this] { send(); });
 }

@@ -13,7 +13,7 @@ class NodeReporter {
   public:
     NodeReporter(io::Shard& home, ControllerLink&, const Settings&, const base::Uuid& disk);
 
-    /// Whether a controller has responded. One of an older release rejects the report.
+    /// Whether a controller has the report and has compared the clock, as far as it can.
     bool has_reported() const { return has_reported_; }
     void stop();
 
@@ -27,6 +27,7 @@ class NodeReporter {
     ControllerLink& link_;
     kafka::ReportNodeRequest request_;
     std::unique_ptr<io::Timer> timer_;
+    int uncompared_reports_ = 0;
     bool has_reported_ = false;
     bool had_majority_ = false;
     bool stopped_ = false;
