@@ -17,6 +17,7 @@ class GroupSettingsTest : public testing::Test, public DynamicConfigs {
     }
     const Configs& broker_configs(base::BrokerId) const override { return none; }
     const Configs& cluster_configs() const override { return none; }
+    const SharedConfigs* shared_configs() const override { return nullptr; }
     size_t broker_count() const override { return 1; }
     bool balances_by_default() const override { return true; }
 
