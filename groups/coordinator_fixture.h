@@ -89,6 +89,7 @@ struct Peers final : replication::Exchange, replication::Proposals {
     void appended(const base::TopicPartition&, const kafka::BatchBytes&) override {}
     void grown(const base::TopicPartition&) override {}
     void detach(const base::TopicPartition&, base::BrokerId) override {}
+    void unfollow(const base::TopicPartition&) override {}
     void propose(const base::TopicPartition&, const replica::Proposal&) override {}
     replica::Attach asked;
 };

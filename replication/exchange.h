@@ -28,6 +28,9 @@ class Exchange {
     virtual void grown(const base::TopicPartition&) = 0;
     /// No more records of the stream that the last accepting AttachReply began.
     virtual void detach(const base::TopicPartition&, base::BrokerId follower) = 0;
+    /// Another broker leads now. Notifies the previous leader if this replica is still attached to
+    /// it: without a controller, that leader has no other way to learn that it was deposed.
+    virtual void unfollow(const base::TopicPartition&) = 0;
 };
 
 /// How the leaders on one shard ask for another ISR. Calls are made on that shard; the answer comes
@@ -50,6 +53,7 @@ class Alone final : public Exchange, public Proposals {
     void appended(const base::TopicPartition&, const kafka::BatchBytes&) override {}
     void grown(const base::TopicPartition&) override {}
     void detach(const base::TopicPartition&, base::BrokerId) override {}
+    void unfollow(const base::TopicPartition&) override {}
     void propose(const base::TopicPartition&, const replica::Proposal&) override {}
 };
 

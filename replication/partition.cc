@@ -326,6 +326,7 @@ void Partition::change_role(const replica::Effects& e, Ready& ready) {
         fail_all(ErrorCode::not_leader_or_follower, "no longer the leader of this partition",
                  ready);
     }
+    if (e.predecessor && e.predecessor->id != replica_.row().leader) exchange_.unfollow(id_);
     if (health().ok()) log_role(e.predecessor);
     start_sync();  // recovery may have left a tail that nothing has synced
 }

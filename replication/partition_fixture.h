@@ -36,6 +36,7 @@ class Peers final : public Exchange, public Proposals {
     void detach(const base::TopicPartition&, base::BrokerId follower) override {
         detached.push_back(follower.value);
     }
+    void unfollow(const base::TopicPartition&) override {}
     void propose(const base::TopicPartition&, const replica::Proposal& p) override {
         proposals.push_back(p);
     }

@@ -64,6 +64,7 @@ class LeadersExchange final : public Exchange {
     void detach(const base::TopicPartition& id, base::BrokerId follower) override {
         followers_.detach(id, follower);
     }
+    void unfollow(const base::TopicPartition&) override {}
 
     replica::Attach last_attach;  // the last one sent to another leader
 

@@ -62,6 +62,17 @@ void LeaderLink::acknowledge(const base::TopicPartition& id,
     schedule_write();
 }
 
+void LeaderLink::leave(const base::TopicPartition& id) {
+    const auto found = attached_.find(id);
+    if (found == attached_.end()) return outbox_.drop(id);
+    // It stays in `attached_` until this is written, so that it is never sent on another stream.
+    auto last = found->second;
+    ++last.session;
+    last.leaves = true;
+    outbox_.put(id, last);
+    schedule_write();
+}
+
 void LeaderLink::drop(const base::TopicPartition& id) {
     attached_.erase(id);
     outbox_.drop(id);
@@ -111,7 +122,10 @@ void LeaderLink::schedule_write() {
 void LeaderLink::write() {
     while (!cut_ && !outbox_.empty() && stream_.writable()) {
         const auto message = outbox_.take(kMaxPartitionsPerMessage);
-        for (const auto& [id, attach] : message.attaches) attached_.insert(id);
+        for (const auto& [id, attach] : message.attaches) {
+            if (attach.leaves) attached_.erase(id);
+            else attached_.insert_or_assign(id, attach);
+        }
         stream_.write(encode(message));
     }
 }
@@ -148,7 +162,9 @@ void LeaderLink::on_closed(const base::Status& status) {
     if (!status.ok() && std::exchange(last_error_, base::message(status)) != base::message(status))
         spdlog::info("replication stream to leader {} failed: {}", to_.leader.value, last_error_);
     stream_.reconnect_after(stream_.next_delay(retry));
-    std::vector<base::TopicPartition> lost(attached_.begin(), attached_.end());
+    std::vector<base::TopicPartition> lost;
+    lost.reserve(attached_.size());
+    for (const auto& [id, attach] : attached_) lost.push_back(id);
     std::ranges::sort(lost);
     attached_.clear();
     // Their unsent acknowledgements would open the next stream, on which they mean nothing.

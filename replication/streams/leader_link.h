@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "absl/container/flat_hash_set.h"
+#include "absl/container/flat_hash_map.h"
 #include "base/function.h"
 #include "base/status.h"
 #include "io/shard.h"
@@ -36,6 +36,8 @@ class LeaderLink final : private transport::ReconnectingStream::Owner {
     void attach(const base::TopicPartition&, const replica::Attach&);
     /// Dropped unless the partition is attached on this stream.
     void acknowledge(const base::TopicPartition&, const replica::Acknowledgement&);
+    /// Like drop(), but notifies the leader if the partition is attached on this stream.
+    void leave(const base::TopicPartition&);
     void drop(const base::TopicPartition&);
     std::vector<Of<replica::Attach>> take_attaches() { return outbox_.take_attaches(); }
 
@@ -61,7 +63,7 @@ class LeaderLink final : private transport::ReconnectingStream::Owner {
     bool cut_ = false;
 
     Outbox outbox_;
-    absl::flat_hash_set<base::TopicPartition> attached_;  // on this stream
+    absl::flat_hash_map<base::TopicPartition, replica::Attach> attached_;  // on this stream
     bool write_scheduled_ = false;
     bool leader_seen_ = false;  // known to be up since the current attempt began
     bool in_on_lost_ = false;

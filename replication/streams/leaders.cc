@@ -50,6 +50,11 @@ void Leaders::send(const base::TopicPartition& id, base::BrokerId to,
     links_.at(found->second)->acknowledge(id, acknowledgement);
 }
 
+void Leaders::unfollow(const base::TopicPartition& id) {
+    const auto entry = asked_.extract(id);
+    if (!entry.empty() && !closed_) links_.at(entry.mapped())->leave(id);
+}
+
 void Leaders::closed(const base::TopicPartition& id) {
     const auto found = asked_.find(id);
     if (found == asked_.end() || closed_) return;

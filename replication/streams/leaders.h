@@ -23,6 +23,7 @@ class Leaders {
 
     void send(const base::TopicPartition&, base::BrokerId to, const replica::Attach&);
     void send(const base::TopicPartition&, base::BrokerId to, const replica::Acknowledgement&);
+    void unfollow(const base::TopicPartition&);
     void closed(const base::TopicPartition&);
 
     /// HOST:PORT of each broker that can be reached.

@@ -47,6 +47,7 @@ class Streams::Local final : public Exchange {
     void detach(const TopicPartition& id, BrokerId follower) override {
         followers.detach(id, follower);
     }
+    void unfollow(const TopicPartition& id) override { leaders.unfollow(id); }
 
     io::Shard& home;
     streams::Followers followers;

@@ -165,6 +165,21 @@ TEST(StreamsTest, ALeaderThatStopsIsLostAndComesBackElsewhere) {
     EXPECT_TRUE(soon([&] { return in_step({&again, &b}, 1); }));
 }
 
+TEST(StreamsTest, FollowersNotifyADeposedLeaderThatHasNoController) {
+    TestBroker a(1, 2), b(2, 2), c(3, 1);
+    set_up({&a, &b, &c}, 2);
+    a.append(0, 1000);
+    a.append(1, 1000);
+    ASSERT_TRUE(soon([&] { return in_step({&a, &b, &c}, 2); }));
+    a.at(0, [](Partition& p) { p.set_in_session(false); });
+    for (auto* broker : {&b, &c}) broker->assign(0, b.id(), 2, {a.id(), b.id(), c.id()});
+    EXPECT_TRUE(soon([&] { return !a.attached(0, b.id()); })) << "the new leader";
+    EXPECT_TRUE(soon([&] { return !a.attached(0, c.id()); })) << "its follower";
+    EXPECT_FALSE(a.at(0, [](Partition& p) { return p.serving(); }));
+    EXPECT_TRUE(soon([&] { return b.attached(0, c.id()); }));
+    EXPECT_TRUE(a.attached(1, b.id()) && a.attached(1, c.id())) << "the streams stay open";
+}
+
 TEST(StreamsTest, ACutIsNoticedOnBothSidesAndHeals) {
     TestBroker a(1, 2), b(2, 2);
     set_up({&a, &b}, 2);
