@@ -76,7 +76,7 @@ moldau_library(broker
         metrics/of_registry.cc rpc/broker_fetch.cc
         registry/caller.cc registry/listener.cc registry/logins.cc registry/replayer.cc registry/service.cc
         registry/topic_log.cc registry/worker.cc registry/writer.cc
-        replicas/load_reporter.cc
+        replicas/deleted_space.cc replicas/load_reporter.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
         rpc/consumer_member.cc rpc/donors.cc rpc/member_broker.cc rpc/share_member.cc
         settings.cc

@@ -56,6 +56,7 @@ moldau_library(cli
         commands/topic_trim.cc commands/topic_view.cc commands/transaction.cc commands/usage.cc commands/user.cc
         cluster/user_dump.cc commands/user_import.cc
         commands/controller_recover.cc commands/wait.cc
+        cluster/deleted_topics.cc commands/topic_undelete.cc
         cluster/log_dirs.cc commands/broker_alter.cc commands/config_changes.cc commands/topic_alter.cc
         commands/topic_selection.cc terminal/client_arguments.cc
         commands/schema.cc commands/schema_changes.cc commands/schema_config.cc commands/schema_diff.cc

@@ -328,6 +328,19 @@ std::vector<Option> topics() {
                 "Whether a missing topic is created when a client requests it and allows "
                 "auto-creation."),
         boolean("delete.topic.enable", true, "Whether topics can be deleted."),
+        int64(kDeletedTopicRetention, 86'400'000,
+              "How long a deleted topic stays on disk and can be brought back by moldau topic "
+              "undelete. 0: it is erased at once. The default is 0 in a cluster that was upgraded "
+              "from a metadata.version below 13.")
+            .at_least(0)
+            .in(cluster)
+            .own(),
+        int32(kDeletedTopicMinFree, 10,
+              "Deleted topics are erased early, the oldest first, while less than this percentage "
+              "of a disk is free beyond storage.reserve.bytes.")
+            .between(int64_t{0}, int64_t{100})
+            .in(cluster)
+            .own(),
         int32("num.partitions", 1, "Partitions of a new topic, unless the request says otherwise.")
             .at_least(1),
         int32("default.replication.factor", 1,

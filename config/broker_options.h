@@ -8,6 +8,8 @@ namespace config {
 
 /// The option that drains a broker. It is dynamic only, and set for one broker at a time.
 constexpr const char* kDrained = "broker.drained";
+constexpr const char* kDeletedTopicRetention = "deleted.topic.retention.ms";
+constexpr const char* kDeletedTopicMinFree = "deleted.topic.min.free.percent";
 
 /// What may be set of a broker: Kafka's names, and a few of ours.
 const base::OptionTable& broker_options();

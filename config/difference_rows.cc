@@ -159,6 +159,11 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why = "The group would skip records",
      .test = "groups/coordinator_test.cc::ADeletionSparesPositionsOfTheTopicsSuccessor"},
     // ------------------------------------------------------------------------- administration
+    {.name = "deleted-topics-are-kept",
+     .what = "A deleted topic's files stay on disk for `deleted.topic.retention.ms`, and a group "
+             "that has offsets only in it stays listed",
+     .why = "It can be undeleted",
+     .test = "tests/cluster/storage/test_undelete.py::test_a_topic_comes_back_whole"},
     {.name = "internal-topics",
      .what = "Creating, growing or deleting an internal topic gets INVALID_TOPIC_EXCEPTION",
      .why = "Its partition count decides where each group and transaction is stored",

@@ -38,6 +38,8 @@ class DynamicConfigs {
     virtual size_t broker_count() const = 0;
     /// The default of balancer.enable: false in a cluster that is older than the balancer.
     virtual bool balances_by_default() const = 0;
+    /// False in a cluster that is older than deleted.topic.retention.ms, whose default is then 0.
+    virtual bool keeps_deleted_topics_by_default() const = 0;
 };
 
 /// A cluster in which nothing was set at run time.
@@ -52,6 +54,7 @@ class NoDynamicConfigs final : public DynamicConfigs {
     const SharedConfigs* shared_configs() const override { return nullptr; }
     size_t broker_count() const override { return brokers_; }
     bool balances_by_default() const override { return true; }
+    bool keeps_deleted_topics_by_default() const override { return true; }
 
   private:
     Configs empty_;

@@ -20,6 +20,7 @@ class GroupSettingsTest : public testing::Test, public DynamicConfigs {
     const SharedConfigs* shared_configs() const override { return nullptr; }
     size_t broker_count() const override { return 1; }
     bool balances_by_default() const override { return true; }
+    bool keeps_deleted_topics_by_default() const override { return true; }
 
     Configs none, own, of_broker;
     ConfigView view{*this, base::BrokerId{0}, of_broker};

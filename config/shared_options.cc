@@ -18,6 +18,7 @@ constexpr SharedOption kSharedOptions[] = {
     {"audit.retention.bytes"},
     {"audit.retention.ms"},
     {"default.replication.factor"},
+    {kDeletedTopicRetention},
     {"log.cleaner.delete.retention.ms"},
     {"log.cleaner.min.compaction.lag.ms"},
     {"log.cleanup.policy", SharedOption::Safer::common},

@@ -116,6 +116,8 @@ std::optional<std::string> ConfigView::default_of(const base::Option& option) co
         if (option.name == "default.replication.factor") return "3";
     }
     if (option.name == balancer_enable && !dynamic_.balances_by_default()) return "false";
+    if (option.name == kDeletedTopicRetention && !dynamic_.keeps_deleted_topics_by_default())
+        return "0";
     return option.fallback;
 }
 

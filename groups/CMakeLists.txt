@@ -13,12 +13,12 @@ moldau_test(group_assignment_test SOURCES assignment/assignor_test.cc DEPS group
 
 moldau_library(groups
     SOURCES commits.cc coordinator.cc coordinator_requests.cc coordinators.cc effects.cc groups.cc offsets.cc
-            pending_offsets.cc records.cc ${classic} ${consumer}
+            parked_offsets.cc pending_offsets.cc records.cc ${classic} ${consumer}
     DEPS base io kafka records coordination group_assignment re2::re2 spdlog::spdlog)
 
 moldau_test(groups_test
     SOURCES commits_test.cc coordinator_test.cc coordinator_transactions_test.cc following_test.cc
-            classic/group_test.cc many_groups_test.cc pending_offsets_test.cc records_test.cc
+            classic/group_test.cc many_groups_test.cc parked_offsets_test.cc pending_offsets_test.cc records_test.cc
             consumer/membership_test.cc consumer/migration_test.cc consumer/offset_rules_test.cc journal_test.cc
             consumer/known_bugs_test.cc
     DEPS groups
@@ -47,7 +47,7 @@ set(with_faults
     commits.cc groups.cc offsets.cc pending_offsets.cc consumer/epochs.cc consumer/heartbeat.cc consumer/migration.cc
     consumer/offset_rules.cc consumer/reconcile.cc consumer/subscriptions.cc consumer/timers.cc consumer_requests.cc
     journal.cc share/group.cc share/state_calls.cc)
-set(without_faults effects.cc records.cc ${classic} ${consumer})
+set(without_faults effects.cc parked_offsets.cc records.cc ${classic} ${consumer})
 list(REMOVE_ITEM without_faults ${with_faults})
 moldau_plant_faults(mutated ${CMAKE_CURRENT_SOURCE_DIR} groups ${with_faults})
 moldau_test(group_mutants_test

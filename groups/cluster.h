@@ -33,6 +33,10 @@ class Cluster {
 
     virtual std::optional<TopicInfo> topic(std::string_view name) const = 0;
     virtual std::optional<TopicInfo> topic(const base::TopicId&) const = 0;
+    /// A topic that can still be undeleted.
+    virtual std::optional<TopicInfo> deleted_topic(const base::TopicId&) const {
+        return std::nullopt;
+    }
     /// The first `max` names that are greater than `after`, ascending.
     virtual std::vector<std::string_view> topic_names(std::string_view after, size_t max) const = 0;
 
@@ -42,6 +46,11 @@ class Cluster {
     virtual const config::ShareGroupSettings& share_settings(std::string_view group) const = 0;
     /// offsets.retention.minutes, if the cluster has one value in place of each broker's own.
     virtual std::optional<int64_t> offsets_retention_ms() const { return std::nullopt; }
+
+    std::optional<TopicInfo> live_or_deleted_topic(const base::TopicId& id) const {
+        const auto live = topic(id);
+        return live ? live : deleted_topic(id);
+    }
 };
 
 /// A cluster without topics, with the default settings.

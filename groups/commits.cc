@@ -223,9 +223,12 @@ kafka::OffsetFetchResponse::OffsetFetchResponseGroup Groups::fetch(
             return refuse(request, e);
     kafka::OffsetFetchResponse::OffsetFetchResponseGroup response;
     response.group_id = request.group_id;
+    const auto unparked = unparked_offsets(request.group_id);
     const auto held = [&](const OffsetKey& key) {
         const auto* value = offsets_.find(key);
-        return value != nullptr && hidden && hidden(key, *value) ? nullptr : value;
+        if (value != nullptr && !(hidden && hidden(key, *value))) return value;
+        const auto found = unparked.find(key);
+        return found == unparked.end() ? nullptr : found->second;
     };
     const auto unstable = [&](const OffsetKey& key) {
         return require_stable && offsets_.unstable(key, hidden);
@@ -242,7 +245,11 @@ kafka::OffsetFetchResponse::OffsetFetchResponseGroup Groups::fetch(
         p.metadata = value == nullptr ? "" : value->metadata;
     };
     if (!request.topics) {
-        for (const auto& key : offsets_.keys_of(request.group_id)) {
+        auto keys = offsets_.keys_of(request.group_id);
+        for (const auto& [key, value] : unparked)
+            if (const auto at = std::ranges::lower_bound(keys, key); at == keys.end() || *at != key)
+                keys.insert(at, key);
+        for (const auto& key : keys) {
             const auto* value = held(key);
             if (value == nullptr && !unstable(key)) continue;
             if (response.topics.empty() || response.topics.back().name != key.topic)

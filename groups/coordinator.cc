@@ -225,14 +225,33 @@ bool Coordinator::swept_away(const OffsetKey& key, const OffsetCommitValue& valu
     return cleanup_.outlived && outlived(key, value);
 }
 
+/// Nullopt if the offset's topic is gone for good.
+std::optional<Groups::Home> Coordinator::home_of(const OffsetKey& key,
+                                                 const OffsetCommitValue& value) const {
+    base::TopicId id = value.topic_id;
+    const auto deleted = cleanup_.deleted_topics.find(key.topic);
+    if (id.is_zero() && deleted != cleanup_.deleted_topics.end()) id = *deleted->second.begin();
+    const Cluster& cluster = topics_.cluster(shard());
+    if (cluster.deleted_topic(id)) return Groups::Home{parked_name(id), id};
+    if (const auto topic = cluster.topic(id)) return Groups::Home{std::string(topic->name), id};
+    return std::nullopt;
+}
+
 Coordinator::SweepStep Coordinator::sweep(const std::string& from) {
     if (from.empty()) cleanup_ = std::exchange(next_cleanup_, {});
     const auto range = groups_->next_range(from);
     const WriteId before = groups_->last_write();
     // Neither answers a request, so this life goes on.
     if (cleanup_.expired) carry_out(groups_->expire(environment_.trusted_now(), range));
-    carry_out(
-        groups_->drop(environment_.now(), std::bind_front(&Coordinator::swept_away, this), range));
+    const auto new_home = [this](const OffsetKey& key, const OffsetCommitValue& value) {
+        auto home = swept_away(key, value) ? home_of(key, value) : std::nullopt;
+        return home && home->name == key.topic ? std::nullopt : home;
+    };
+    const auto is_orphan = [this](const OffsetKey& key, const OffsetCommitValue& value) {
+        return swept_away(key, value) && !home_of(key, value);
+    };
+    carry_out(groups_->relocate(environment_.now(), new_home, range));
+    carry_out(groups_->drop(environment_.now(), is_orphan, range));
     return {range.to, groups_->last_write() > before ? groups_->last_write() : 0};
 }
 

@@ -78,6 +78,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
                                          const std::string& from) const;
     /// Until it serves there is nothing to do: then what it has is compared with the topics.
     void topic_deleted(const std::string& topic, const base::Uuid& id);
+    /// Compares all offsets with the topics, after some were undeleted or erased.
+    void check_topics();
 
     const Groups& groups() const { return *groups_; }
 
@@ -110,6 +112,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
     /// Whether the position is one in an earlier topic of the same name, or in none.
     bool outlived(const OffsetKey&, const OffsetCommitValue&) const;
     bool swept_away(const OffsetKey&, const OffsetCommitValue&) const;
+    std::optional<Groups::Home> home_of(const OffsetKey&, const OffsetCommitValue&) const;
     void arm();
     void give_up_on_overdue(Now);
 

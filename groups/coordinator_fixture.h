@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "groups/coordinators.h"
+#include "groups/fake_cluster.h"
 #include "io/fake_shards.h"
 #include "io/memory_disk.h"
 #include "kafka/records/builder.h"
@@ -35,7 +36,9 @@ struct TestTopics final : Topics {
         const auto it = ids.find(name);
         return it == ids.end() ? std::nullopt : std::optional(it->second);
     }
+    const Cluster& cluster(const io::Shard&) const override { return metadata; }
     std::map<std::string, base::Uuid> ids{{"t", {7, 1}}};
+    FakeCluster metadata;
 };
 
 inline constexpr replication::Partition::Identity kIdentity{

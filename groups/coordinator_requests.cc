@@ -170,4 +170,10 @@ void Coordinator::topic_deleted(const std::string& topic, const base::Uuid& id) 
     start_sweep();
 }
 
+void Coordinator::check_topics() {
+    if (serving() != ErrorCode::none) return;
+    next_cleanup_.outlived = true;
+    start_sweep();
+}
+
 }  // namespace groups

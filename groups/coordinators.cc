@@ -282,4 +282,12 @@ void Coordinators::topic_deleted(const std::string& topic, const base::Uuid& id)
     }
 }
 
+void Coordinators::check_topics() {
+    for (size_t s = 0; s < shards_.count(); ++s) {
+        shards_.at(s).post([this, s] {
+            for (const auto& [index, coordinator] : on(shards_.at(s))) coordinator->check_topics();
+        });
+    }
+}
+
 }  // namespace groups

@@ -94,6 +94,8 @@ class Coordinators : public coordination::Directory<Coordinator> {
     Rebalances rebalances(const io::Shard& here) const;
     /// The topic is gone: so are all positions in it.
     void topic_deleted(const std::string& topic, const base::Uuid& id);
+    /// See Coordinator::check_topics. From any thread.
+    void check_topics();
 
   private:
     /// Calls `call` with the coordinator of the request's group, on its shard; refuses if it is not

@@ -21,6 +21,22 @@ class FakeCluster final : public Cluster {
         topic_changes_ += topics_.erase(name);
         ++version_;
     }
+    /// Deletes the topic so that it can be undeleted.
+    void keep_deleted(const std::string& name) {
+        TopicInfo info = topics_.at(name);
+        info.name = "deleted";
+        deleted_[info.id] = info;
+        delete_topic(name);
+    }
+    void erase(const base::TopicId& id) {
+        deleted_.erase(id);
+        ++version_;
+    }
+    void undelete(const base::TopicId& id, const std::string& name) {
+        set_topic(name, deleted_.at(id).partitions);
+        topics_.at(name).id = id;
+        erase(id);
+    }
     /// The settings of all groups. Call again for each change.
     config::ConsumerGroupSettings& change_consumer_settings() {
         ++version_;
@@ -43,6 +59,10 @@ class FakeCluster final : public Cluster {
             if (info.id == id) return info;
         return std::nullopt;
     }
+    std::optional<TopicInfo> deleted_topic(const base::TopicId& id) const override {
+        const auto it = deleted_.find(id);
+        return it == deleted_.end() ? std::nullopt : std::optional(it->second);
+    }
     std::vector<std::string_view> topic_names(std::string_view after, size_t max) const override {
         std::vector<std::string_view> names;
         for (auto it = topics_.upper_bound(after); it != topics_.end() && names.size() < max; ++it)
@@ -58,6 +78,7 @@ class FakeCluster final : public Cluster {
 
   private:
     std::map<std::string, TopicInfo, std::less<>> topics_;
+    std::map<base::TopicId, TopicInfo> deleted_;
     config::ConsumerGroupSettings consumer_;
     config::ShareGroupSettings share_;
     int64_t version_ = 0;

@@ -84,6 +84,16 @@ class Groups {
     Effects expire(Now, const base::KeyRange& = {});
     /// Drops positions: those of a topic that is gone.
     Effects drop(Now, const Offsets::Which&, const base::KeyRange& = {});
+    /// The topic name that an offset belongs under, and that topic's id.
+    struct Home {
+        std::string name;
+        base::TopicId id;
+    };
+    /// nullopt: the offset stays where it is.
+    using NewHome = std::function<std::optional<Home>(const OffsetKey&, const OffsetCommitValue&)>;
+    /// Moves offsets to another topic name. An offset that was committed there since is kept. One
+    /// that is changing, or whose new key is, waits for a later call.
+    Effects relocate(Now, const NewHome&, const base::KeyRange& = {});
 
     Effects persisted(Now, WriteId, kafka::ErrorCode);
     /// The write takes too long: whoever waits for it is told 15, and may find it done later.
@@ -230,6 +240,8 @@ class Groups {
                             base::TimestampMs expire_timestamp);
     /// Tombstones in writes of a bounded size; those of the group last. Returns the last write.
     WriteId bury(const std::vector<OffsetKey>&, std::vector<Record> of_group, Turn&);
+    /// The group's parked offsets of topics that have been undeleted, by their keys to be.
+    std::map<OffsetKey, const OffsetCommitValue*> unparked_offsets(const std::string& group) const;
     std::optional<AnyGroup> take(const std::string& id);
 
     const Config* config_;

@@ -132,7 +132,7 @@ std::vector<OffsetKey> Offsets::expired(const std::string& group, const Expiry& 
                                         base::TimestampMs now, int64_t retention_ms) const {
     std::vector<OffsetKey> old;
     each(group, [&](const OffsetKey& key, const OffsetCommitValue& value) {
-        if (changing(key) || expiry.kept(key.topic)) return;
+        if (changing(key) || is_parked(key) || expiry.kept(key.topic)) return;
         const bool due = value.expire_timestamp >= 0
                              ? now >= value.expire_timestamp
                              : now - expiry.since.value_or(value.commit_timestamp) >= retention_ms;

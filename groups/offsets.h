@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,14 @@
 #include "groups/records.h"
 
 namespace groups {
+
+/// While a topic can be undeleted, its offsets are *parked* under a name that no topic can have, so
+/// that commits to a new topic of its name don't replace them.
+inline constexpr std::string_view parked_prefix = "deleted:";
+inline std::string parked_name(const base::TopicId& id) {
+    return std::string(parked_prefix) + id.to_string();
+}
+inline bool is_parked(const OffsetKey& key) { return key.topic.starts_with(parked_prefix); }
 
 /// The committed positions of all groups of one coordinator. Pure. What is on its way to the log is
 /// kept apart: it becomes visible when it is durable, in the order of the log. What a transaction

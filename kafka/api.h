@@ -107,6 +107,8 @@ enum class ApiKey : int16_t {
     // Advertised to clients, so outside the ranges that Confluent and Redpanda use:
     alter_link = 20'000,
     describe_links = 20'001,
+    alter_deleted_topic = 20'002,
+    describe_deleted_topics = 20'003,
 };
 
 /// From its first flexible version on (KIP-482) a message has varint lengths and tagged fields, and
@@ -205,6 +207,8 @@ inline constexpr auto apis = std::to_array<Api>({
     {ApiKey::delete_share_group_offsets, "DeleteShareGroupOffsets", {0, 0}, 0},
     {ApiKey::alter_link, "AlterLink", {0, 0}, 0},
     {ApiKey::describe_links, "DescribeLinks", {0, 0}, 0},
+    {ApiKey::alter_deleted_topic, "AlterDeletedTopic", {0, 0}, 0},
+    {ApiKey::describe_deleted_topics, "DescribeDeletedTopics", {0, 0}, 0},
 });
 
 /// What can be read and written, but is not served: ApiVersions doesn't tell of it, and a request

@@ -194,6 +194,8 @@ inline constexpr auto api_rights = [] {
         {ApiKey::delete_share_group_offsets, on_topic(read)},
         {ApiKey::alter_link, on_cluster(alter)},
         {ApiKey::describe_links, on_cluster(describe)},
+        {ApiKey::alter_deleted_topic, on_cluster(alter)},
+        {ApiKey::describe_deleted_topics, on_cluster(describe)},
     });
 }();
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "metadata/deleted_topic.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
 #include "metadata/link.h"
@@ -64,6 +65,9 @@ std::shared_ptr<Delta> Delta::between(ImagePtr from, const ImagePtr& to) {
                             if (now) delta->note_change(id, old.get(), *now);
                             else delta->removed_topics_.emplace(id, old);
                         });
+    for (const auto& [id, deleted] : base.deleted_topics_)
+        if (!to->deleted_topic(id) && !to->topic(id))
+            delta->erased_topics_.emplace(id, deleted->topic);
     for_each_difference(base.brokers_, to->brokers_,
                         [&](base::BrokerId id, const auto& old, const auto& now) {
                             if (!same<Broker>(old, now)) delta->brokers_.insert(id);
@@ -112,6 +116,10 @@ base::Status Delta::replay(const v1::Record& r) {
             return change_partition(r.partition_change());
         case v1::Record::kRemoveTopic:
             return remove_topic(r.remove_topic());
+        case v1::Record::kDeletedTopic:
+            return set_deleted_topic(r.deleted_topic());
+        case v1::Record::kUndeleteTopic:
+            return undelete_topic(r.undelete_topic());
         case v1::Record::kConfig:
             return set_config(r.config());
         case v1::Record::kSafeguards:
@@ -242,7 +250,7 @@ base::Status Delta::change_broker(const v1::BrokerChange& r) {
 base::Status Delta::add_topic(const v1::Topic& r) {
     auto id = uuid(r.id());
     if (r.name().empty() || id.is_zero()) return invalid_record("a topic without name or id");
-    if (current(id) || named(r.name()))
+    if (current(id) || next_.deleted_topic(id) || named(r.name()))
         return invalid_record("topic " + r.name() + " exists already");
     static const auto no_configs = std::make_shared<const config::Configs>();
     edited_[id] = std::make_shared<Topic>(Topic{id, r.name(), {}, no_configs});
@@ -253,17 +261,23 @@ base::Status Delta::add_topic(const v1::Topic& r) {
 
 base::Status Delta::remove_topic(const v1::RemoveTopic& r) {
     auto id = uuid(r.topic_id());
-    const Topic* topic = current(id);
-    if (!topic) return invalid_record("removes an unknown topic");
-    next_.partition_count_ -= topic->partitions.size();
-    if (new_names_.erase(topic->name) == 0) {
-        next_.topics_by_name_.erase(std::string(topic->name));
+    if (const Topic* topic = current(id)) unlist(*topic);
+    else if (next_.deleted_topic(id)) next_.deleted_topics_.erase(id);
+    else return invalid_record("removes an unknown topic");
+    if (const auto* deleted = base_->deleted_topic(id)) erased_topics_.emplace(id, deleted->topic);
+    return base::ok();
+}
+
+void Delta::unlist(const Topic& current) {
+    const base::TopicId id = current.id;
+    next_.partition_count_ -= current.partitions.size();
+    if (new_names_.erase(current.name) == 0) {
+        next_.topics_by_name_.erase(std::string(current.name));
         next_.topics_by_id_.erase(id);
     }
     edited_.erase(id);
     topics_.erase(id);
     if (auto old = base_->topic(id)) removed_topics_.emplace(id, std::move(old));
-    return base::ok();
 }
 
 base::Status Delta::set_partition(const v1::Partition& r) {
@@ -288,6 +302,7 @@ base::Status Delta::set_partition(const v1::Partition& r) {
           .pinned = r.pinned(),
           .move = static_cast<MoveReason>(r.move())};
     if (r.has_logs()) set_logs(*p, r.logs());
+    if (r.has_undelete_epoch()) p->undelete_epoch = r.undelete_epoch();
     Topic& editing = edit(*topic);
     if (index == editing.partitions.size()) {
         editing.partitions.push_back(std::move(p));
@@ -386,6 +401,7 @@ base::Status Delta::set_cluster(const v1::Cluster& r) {
     next_.cluster_id_ = r.cluster_id();
     next_.had_users_ = next_.had_users_ || r.had_users();
     next_.balances_by_default_ = r.balances_by_default();
+    next_.keeps_deleted_topics_ = r.keeps_deleted_topics();
     return base::ok();
 }
 

@@ -16,6 +16,8 @@ class UnregisterBroker;
 class BrokerChange;
 class Topic;
 class RemoveTopic;
+class DeletedTopic;
+class UndeleteTopic;
 class Partition;
 class PartitionChange;
 class Config;
@@ -69,9 +71,14 @@ class Delta {
     };
     /// Topics that are new or changed and exist at the end.
     const std::map<base::TopicId, TopicChange>& topics() const { return topics_; }
-    /// Topics of the base that are gone, with their last state.
+    /// Topics of the base that are gone, with their last state. The next image may keep them as
+    /// deleted topics.
     const std::map<base::TopicId, std::shared_ptr<const Topic>>& removed_topics() const {
         return removed_topics_;
+    }
+    /// Deleted topics of the base that can no longer be undeleted.
+    const std::map<base::TopicId, std::shared_ptr<const Topic>>& erased_topics() const {
+        return erased_topics_;
     }
     /// Registered, changed or unregistered.
     const std::set<base::BrokerId>& brokers() const { return brokers_; }
@@ -84,6 +91,8 @@ class Delta {
     base::Status change_broker(const v1::BrokerChange&);
     base::Status add_topic(const v1::Topic&);
     base::Status remove_topic(const v1::RemoveTopic&);
+    base::Status set_deleted_topic(const v1::DeletedTopic&);
+    base::Status undelete_topic(const v1::UndeleteTopic&);
     base::Status set_partition(const v1::Partition&);
     base::Status change_partition(const v1::PartitionChange&);
     base::Status set_config(const v1::Config&);
@@ -113,6 +122,8 @@ class Delta {
     std::optional<base::TopicId> named(const std::string&) const;
     /// The topic `current` to edit.
     Topic& edit(const Topic& current);
+    /// Invalidates `current`.
+    void unlist(const Topic& current);
     void note_change(const base::TopicId&, const Topic* old, const Topic& now);
 
     ImagePtr base_;
@@ -121,6 +132,7 @@ class Delta {
     std::map<std::string, base::TopicId> new_names_;
     std::map<base::TopicId, TopicChange> topics_;
     std::map<base::TopicId, std::shared_ptr<const Topic>> removed_topics_;
+    std::map<base::TopicId, std::shared_ptr<const Topic>> erased_topics_;
     std::set<base::BrokerId> brokers_;
     std::set<base::BrokerId> broker_configs_;
     std::map<rights::Acl, bool> acls_;        // to add, or else to remove, with the next apply()

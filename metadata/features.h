@@ -27,7 +27,8 @@ namespace metadata {
 /// 10. the records of consumer groups (KIP-848) and share groups (KIP-932), and their state topic
 /// 11. the schema registry's topic, and ACLs for subjects
 /// 12. links to other clusters
-/// 13. safeguards: the cluster's defaults for durability and deletion, and more state of links
+/// 13. safeguards: the cluster's defaults for durability and deletion, deleted topics that can be
+///     brought back, and more state of links
 inline const std::string kMetadataVersion = "metadata.version";
 inline constexpr int16_t kLevelWithRecovery = 2;
 inline constexpr int16_t kLevelWithTransactions = 3;

@@ -24,6 +24,7 @@ namespace metadata {
 struct CopiedPartition;
 struct Copy;
 struct DelegationToken;
+struct DeletedTopic;
 struct Link;
 struct Safeguards;
 struct ScramUser;
@@ -122,6 +123,12 @@ struct Partition {
     /// Not `none` while the reassignment in progress is the balancer's.
     MoveReason move = MoveReason::none;
 
+    // From metadata.version 13 on.
+
+    /// The leader epoch in which the topic was last undeleted; -1: never. Transactions of earlier
+    /// epochs may have missed their markers, so leaders abort those that are still open.
+    base::LeaderEpoch undelete_epoch = -1;
+
     bool is_reassigning() const { return !adding_replicas.empty() || !removing_replicas.empty(); }
     /// The cap on min.insync.replicas. A replica that the balancer adds does not raise it, or a
     /// partition with one replica would reject acks=all until the move is complete.
@@ -162,6 +169,7 @@ class Image final : public config::DynamicConfigs {
     const LogPosition& position() const { return position_; }
     const std::string& cluster_id() const { return cluster_id_; }
     bool balances_by_default() const override { return balances_by_default_; }
+    bool keeps_deleted_topics_by_default() const override { return keeps_deleted_topics_; }
 
     /// All by id, fenced ones too.
     const PersistentMap<base::BrokerId, std::shared_ptr<const Broker>>& brokers() const {
@@ -182,6 +190,16 @@ class Image final : public config::DynamicConfigs {
     const Partition* partition(const base::TopicPartition&) const;
     /// The topic of the brokers' schema registry, whatever its name; null if there is none.
     std::shared_ptr<const Topic> registry_topic() const { return topic(registry_topic_id_); }
+
+    /// The topics that can be undeleted. No function above finds them.
+    const PersistentMap<base::TopicId, std::shared_ptr<const DeletedTopic>>& deleted_topics()
+        const {
+        return deleted_topics_;
+    }
+    /// Null if there is none.
+    const DeletedTopic* deleted_topic(const base::TopicId&) const;
+    /// Like partition(), but also of a topic that can be undeleted.
+    const Partition* stored_partition(const base::TopicPartition&) const;
 
     /// Dynamic configs of a topic, a broker or a group; empty where nothing is set.
     const config::Configs& topic_configs(std::string_view topic) const override;
@@ -243,6 +261,7 @@ class Image final : public config::DynamicConfigs {
     PersistentMap<base::BrokerId, std::shared_ptr<const Broker>> brokers_;
     PersistentMap<std::string, std::shared_ptr<const Topic>> topics_by_name_;
     PersistentMap<base::TopicId, std::shared_ptr<const Topic>> topics_by_id_;
+    PersistentMap<base::TopicId, std::shared_ptr<const DeletedTopic>> deleted_topics_;
     PersistentMap<base::BrokerId, std::shared_ptr<const config::Configs>> broker_configs_;
     PersistentMap<std::string, std::shared_ptr<const config::Configs>> group_configs_;
     PersistentMap<std::string, std::shared_ptr<const ScramUser>> scram_users_;
@@ -259,6 +278,7 @@ class Image final : public config::DynamicConfigs {
     size_t partition_count_ = 0;
     bool had_users_ = false;
     bool balances_by_default_ = false;
+    bool keeps_deleted_topics_ = false;
 };
 
 using ImagePtr = std::shared_ptr<const Image>;

@@ -150,6 +150,7 @@ v1::Record partition_record(const base::TopicId& topic, const Partition& p) {
     out->set_recovering(p.recovering);
     out->set_pinned(p.pinned);
     out->set_move(static_cast<uint32_t>(p.move));
+    if (p.undelete_epoch >= 0) out->set_undelete_epoch(p.undelete_epoch);
     if (!same_logs(p, Partition{})) fill(out->mutable_logs(), p);
     return r;
 }

@@ -1,6 +1,7 @@
 #include "metadata/snapshot.h"
 
 #include "base/check.h"
+#include "metadata/deleted_topic.h"
 #include "metadata/delta.h"
 #include "metadata/link_records.h"
 #include "metadata/records.h"
@@ -29,22 +30,31 @@ class Hash {
     uint64_t value_ = 0xcbf29ce484222325;
 };
 
-void for_each_link_record(const Image& image,
-                          const std::function<void(const v1::Record&)>& record) {
+using RecordSink = std::function<void(const v1::Record&)>;
+
+void for_each_topic_record(const Topic& topic, const RecordSink& record) {
+    record(topic_record(topic.name, topic.id));
+    for (const auto& p : topic.partitions) record(partition_record(topic.id, *p));
+    for (const auto& [key, value] : *topic.configs)
+        record(topic_config_record(topic.name, key, value));
+}
+
+void for_each_copy_record(const Topic& topic, const RecordSink& record) {
+    if (!topic.copy) return;
+    record(copy_record(topic.id, *topic.copy));
+    for (const auto& p : topic.partitions)
+        if (const auto& copied = copied_partition(topic, p->index); copied != CopiedPartition{})
+            record(copied_partition_record(topic.id, p->index, copied));
+}
+
+void for_each_link_record(const Image& image, const RecordSink& record) {
     for (const auto& [name, link] : image.links()) {
         record(link_record(*link));
         for (const auto& acl : link->rights->acls) record(link_acl_record(name, acl, true));
         for (const auto& [quota, entity] : link->rights->quotas)
             record(link_quota_record(name, quota, entity, true));
     }
-    for (const auto& [name, topic] : image.topics()) {
-        if (!topic->copy) continue;
-        record(copy_record(topic->id, *topic->copy));
-        for (const auto& p : topic->partitions)
-            if (const auto& copied = copied_partition(*topic, p->index);
-                copied != CopiedPartition{})
-                record(copied_partition_record(topic->id, p->index, copied));
-    }
+    for (const auto& [name, topic] : image.topics()) for_each_copy_record(*topic, record);
 }
 
 }  // namespace
@@ -55,6 +65,8 @@ void for_each_record(const Image& image, const std::function<void(const v1::Reco
         // Existing users say so themselves, and leave the record as older releases write it.
         cluster.mutable_cluster()->set_had_users(image.had_users() && image.scram_users().empty());
         cluster.mutable_cluster()->set_balances_by_default(image.balances_by_default());
+        cluster.mutable_cluster()->set_keeps_deleted_topics(
+            image.keeps_deleted_topics_by_default());
         record(cluster);
     }
     for (const auto& [name, level] : image.features()) record(feature_record(name, level));
@@ -62,12 +74,13 @@ void for_each_record(const Image& image, const std::function<void(const v1::Reco
     if (image.safeguards() != Safeguards{}) record(safeguards_record(image.safeguards()));
     for (const auto& [id, configs] : image.all_broker_configs())
         for (const auto& [name, value] : *configs) record(broker_config_record(id, name, value));
-    for (const auto& [name, topic] : image.topics()) {
-        record(topic_record(name, topic->id));
-        for (const auto& p : topic->partitions) record(partition_record(topic->id, *p));
-        for (const auto& [key, value] : *topic->configs)
-            record(topic_config_record(name, key, value));
+    // Each is created and deleted before any other topic can have its name.
+    for (const auto& [id, deleted] : image.deleted_topics()) {
+        for_each_topic_record(*deleted->topic, record);
+        for_each_copy_record(*deleted->topic, record);
+        record(deleted_topic_record(*deleted));
     }
+    for (const auto& [name, topic] : image.topics()) for_each_topic_record(*topic, record);
     for (const auto& [name, configs] : image.all_group_configs())
         for (const auto& [key, value] : *configs) record(group_config_record(name, key, value));
     for (const auto& [name, user] : image.scram_users())

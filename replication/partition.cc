@@ -54,6 +54,7 @@ replica::Options Partition::replica_options(const Options& options) {
 void Partition::assign(const replica::Assignment& to) {
     CHECK(shard_.here());
     assign_copy(to.copy);
+    undelete_epoch_ = to.undelete_epoch;
     carry_out(replica_.assign(to, shard_.now()));
     if (!log_->incomplete() || !replica_.log_is_complete() || !writable()) return;
     log_->mark_complete();
@@ -317,6 +318,7 @@ void Partition::change_role(const replica::Effects& e, Ready& ready) {
     if (copying_ == Copying::for_cut) copying_ = Copying::obsolete;
     if (leading()) {
         note(log_->begin_epoch(leader_epoch()));
+        abort_transactions_before_undeletion();
         // Before its first leader nobody had anything of a partition.
         if (leader_epoch() > 0) unknown_producers_.watch(shard_.now());
         fetches_.wake_all(ready.fetches);
@@ -329,6 +331,23 @@ void Partition::change_role(const replica::Effects& e, Ready& ready) {
     if (e.predecessor && e.predecessor->id != replica_.row().leader) exchange_.unfollow(id_);
     if (health().ok()) log_role(e.predecessor);
     start_sync();  // recovery may have left a tail that nothing has synced
+}
+
+/// Coordinators drop the markers of a deleted topic. Without its marker a transaction would hold
+/// back the last stable offset forever, or take the outcome of the producer's next one.
+void Partition::abort_transactions_before_undeletion() {
+    if (undelete_epoch_ < 0 || !health().ok()) return;
+    const Offset undeleted_at = log_->end_of_epoch(undelete_epoch_ - 1).end;
+    if (log_->producers().first_open() >= undeleted_at) return;
+    const storage::Producers open = log_->producers().with_open_transactions();
+    for (const auto& [producer, state] : open.states()) {
+        if (state.current_transaction_start >= undeleted_at) continue;
+        const auto appended = log_->append_marker({producer, state.epoch, state.coordinator_epoch},
+                                                  0, leader_epoch(), io::wall_clock());
+        if (!appended.ok()) return note(base::unavailable(appended.error().message));
+        spdlog::warn("{} aborted open transaction of producer {} from offset {}: topic undeleted",
+                     label(), producer.value, state.current_transaction_start);
+    }
 }
 
 bool Partition::cut(const replica::Cut& to) {
@@ -446,7 +465,7 @@ void Partition::checkpoint(base::TimestampMs now) {
 
 base::Status Partition::close() {
     let_go();
-    return log_->close(high_watermark());
+    return close_log();
 }
 
 void Partition::abandon() { let_go(); }

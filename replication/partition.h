@@ -241,9 +241,11 @@ class Partition {
     void resume_retention(base::TimestampMs now);
     /// Fails what waits (6), syncs and closes the log. Nothing may be called after.
     base::Status close();
-    /// Fails what waits (6) and lets go of the shard, without syncing: the data is to be deleted.
-    /// Nothing may be called after; then it may be destroyed on any thread.
+    /// Fails what waits (6) and lets go of the shard, without syncing. Only close_log() may be
+    /// called after; that call, and the destructor, may run on any thread.
     void abandon();
+    /// Syncs and closes the log of an abandoned partition. Blocks.
+    base::Status close_log() { return log_->close(high_watermark()); }
 
   private:
     /// Requests that no longer wait. Their callbacks run last, as they may append and watch again.
@@ -297,6 +299,7 @@ class Partition {
     void carry_out(const replica::Effects&);
     void tell(const replica::Effects&);
     void change_role(const replica::Effects&, Ready&);
+    void abort_transactions_before_undeletion();
     /// False: it is not done yet, but after a copy, or is tried again later.
     bool cut(const replica::Cut&);
     /// False: it could not be begun, and is tried again later.
@@ -384,6 +387,7 @@ class Partition {
     bool was_served_ = false;
     replica::Copy::Mode copy_mode_ = replica::Copy::Mode::writable;
     bool follows_source_start_ = false;
+    base::LeaderEpoch undelete_epoch_ = -1;
     base::InstantMs session_lost_at_ = 0;  // when in_session_ became false
     std::shared_ptr<Partition*> alive_;    // a sync that comes back finds this, or nothing
     base::Status failure_;                 // of the store; the log keeps its own

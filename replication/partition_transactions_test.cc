@@ -120,6 +120,22 @@ TEST_F(PartitionTransactionsTest, ANewEpochWakesAllReadersAndKeepsOpenTransactio
     EXPECT_EQ(read(0), (Seen{2, 2, 2, {}}));
 }
 
+TEST_F(PartitionTransactionsTest, LeadersAbortTransactionsFromBeforeAnUndeletion) {
+    const auto lead_undeleted = [this](base::LeaderEpoch epoch) {
+        auto to = led_alone(epoch);
+        to.undelete_epoch = 5;
+        partition->assign(to);
+        shards.settle();
+    };
+    write(7, 0);
+    shards.settle();
+    lead_undeleted(6);
+    EXPECT_EQ(read(0), (Seen{2, 2, 2, {{{7}, 0, 1}}}));
+    write(8, 0);
+    lead_undeleted(7);
+    EXPECT_EQ(read(2), (Seen{2, 3, 2, {}})) << "a later transaction stays open";
+}
+
 TEST_F(PartitionTransactionsTest, AFollowerServesCommittedReadsToo) {
     partition->assign(assigned(1, 1, {0, 1}, {1, 0}));
     shards.settle();

@@ -235,22 +235,44 @@ void Partitions::install(const TopicPartition& id, Opened opened, const Partitio
 }
 
 void Partitions::remove(const TopicPartition& id, base::Function<void(const base::Status&)> done) {
-    home(id).run([this, id, done = std::move(done)]() mutable {
-        auto& entries = local(id).entries;
-        const auto found = entries.find(id);
-        if (found == entries.end()) return done(base::ok());
-        const size_t dir = found->second.log_dir;
-        auto partition = std::move(found->second.partition);
-        entries.erase(found);
-        placement_->remove(id);
-        moves_->forget(id);
-        if (partition) partition->abandon();
-        local(id).peers.exchange->closed(id);
+    take_out(id, /*keep_data=*/false, std::move(done));
+}
+
+void Partitions::retire(const TopicPartition& id, base::Function<void(const base::Status&)> done) {
+    take_out(id, /*keep_data=*/true, std::move(done));
+}
+
+void Partitions::take_out(const TopicPartition& id, bool keep_data,
+                          base::Function<void(const base::Status&)> done) {
+    home(id).run([this, id, keep_data, done = std::move(done)]() mutable {
+        std::optional<size_t> dir = placement_->find(id);
+        std::unique_ptr<Partition> partition;
+        if (auto entry = local(id).entries.extract(id)) {
+            dir = entry.mapped().log_dir;
+            partition = std::move(entry.mapped().partition);
+            moves_->forget(id);
+            if (partition) partition->abandon();
+            local(id).peers.exchange->closed(id);
+        }
+        if (!dir) return done(base::ok());
+        if (keep_data) placement_->assign(id, *dir);
+        else placement_->remove(id);
         auto tell = [&shard = home(id), done = std::move(done)](const auto& status) mutable {
             shard.post([status, done = std::move(done)]() mutable { done(status); });
         };
-        removals_[dir]->add({place(id, dir), std::move(partition), std::move(tell)});
+        removals_[*dir]->add({place(id, *dir), std::move(partition), std::move(tell), keep_data});
     });
+}
+
+uint64_t Partitions::stored_bytes(const TopicPartition& id, size_t log_dir) const {
+    if (placement_->find(id) != log_dir) return 0;
+    const std::string directory = directory_path(id, log_dir);
+    uint64_t bytes = 0;
+    for (const auto& name : disk_.list(directory).value_or(std::vector<std::string>()))
+        if (const auto file = disk_.open(absl::StrCat(directory, "/", name), io::Open::read_only);
+            file.ok())
+            bytes += (*file)->size();
+    return bytes;
 }
 
 void Partitions::remove_strays(const std::function<bool(const TopicPartition&)>& stray) {

@@ -130,8 +130,13 @@ class Partitions {
               base::Function<void(const base::Status&)> done);
     /// How many logs were opened since the start, or could not be. From any thread.
     size_t opened() const { return opened_.load(std::memory_order_relaxed); }
-    /// Closes the partition and deletes its data for good. `done` runs on the home shard.
+    /// Closes the partition, if it is open, and deletes its data for good. `done` runs on the home
+    /// shard.
     void remove(const base::TopicPartition&, base::Function<void(const base::Status&)> done);
+    /// Closes the partition, and syncs its data for a later open() or remove(). `done` as above.
+    void retire(const base::TopicPartition&, base::Function<void(const base::Status&)> done);
+    /// The size of a partition's files in that log directory. Blocks.
+    uint64_t stored_bytes(const base::TopicPartition&, size_t log_dir) const;
 
     /// A replica that comes to this broker later is to be placed there. From any thread.
     void prefer_log_dir(const std::string& topic, base::PartitionIndex, size_t log_dir);
@@ -235,6 +240,8 @@ class Partitions {
     };
 
     Local& local(const base::TopicPartition&);
+    void take_out(const base::TopicPartition&, bool keep_data,
+                  base::Function<void(const base::Status&)> done);
     /// On each shard, with what is its own.
     template <class Tell>
     void tell_all(Tell);

@@ -217,6 +217,32 @@ TEST_F(SyncMethodTest, AHighSyncRateCreatesTheJournal) {
     EXPECT_TRUE(append());
 }
 
+TEST_F(SyncMethodTest, ARetiredLogKeepsItsJournaledRecordsUntilItIsRemoved) {
+    const auto expect_ok = [](const base::Status& status) { EXPECT_EQ(status, base::ok()); };
+    const auto retire = [&] {
+        partitions->retire(kId, expect_ok);
+        shards.settle();
+    };
+    start(storage::SyncMethod::journal);
+    for (int i = 0; i < kManySyncs; ++i) ASSERT_TRUE(append());
+    ASSERT_TRUE(disk.exists("/data/journal"));
+    retire();
+    EXPECT_FALSE(partitions->find(kId).ok());
+    open();
+    ASSERT_TRUE(append());
+    retire();
+
+    start(storage::SyncMethod::journal);
+    EXPECT_EQ((*partitions->find(kId))->log().end(), kManySyncs + 1);
+    retire();
+    EXPECT_GT(partitions->stored_bytes(kId, 0), 0u);
+    partitions->remove(kId, expect_ok);
+    shards.settle();
+    EXPECT_EQ(partitions->stored_bytes(kId, 0), 0u);
+    open();
+    EXPECT_EQ((*partitions->find(kId))->log().end(), 0);
+}
+
 TEST_F(SyncMethodTest, NoLogIsOpenedBesideAJournalThatCantBeRead) {
     ASSERT_TRUE(disk.open("/data/journal", io::Open::create).ok());
     disk.fail(io::MemoryDisk::Operation::read, 1, 1, "journal");

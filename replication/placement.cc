@@ -29,6 +29,12 @@ void Placement::remove(const base::TopicPartition& id) {
     erase(id);
 }
 
+std::optional<size_t> Placement::find(const base::TopicPartition& id) {
+    const std::lock_guard lock(mutex_);
+    const auto found = log_dirs_.find(id);
+    return found == log_dirs_.end() ? std::nullopt : std::optional(found->second);
+}
+
 void Placement::prefer(const std::string& name, size_t log_dir) {
     const std::lock_guard lock(mutex_);
     if (preferred_.size() < max_preferred || preferred_.contains(name)) preferred_[name] = log_dir;

@@ -32,6 +32,7 @@ class Placement {
     /// candidate for each log directory.
     size_t choose(const base::TopicPartition&, std::span<const Candidate>);
     void remove(const base::TopicPartition&);
+    std::optional<size_t> find(const base::TopicPartition&);
 
     /// The directories that an operator has requested for replicas that are not here yet, by log
     /// name, as their topics may not exist. Requests beyond `max_preferred` are dropped.

@@ -1,9 +1,11 @@
 #include "replication/removals.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "spdlog/spdlog.h"
 #include "storage/destroy.h"
+#include "storage/journal/journal.h"
 #include "storage/lost_records.h"
 
 namespace replication {
@@ -47,6 +49,37 @@ bool Removals::keep_running() {
 
 void Removals::run() {
     auto group = take_group();
+    // A partition that is closed and then removed may be in the group twice.
+    const auto removed = std::ranges::stable_partition(group, &Removal::keep_data);
+    close_all({group.begin(), removed.begin()});
+    remove_all(removed);
+    if (keep_running()) run_soon();
+}
+
+/// A reopened log knows nothing of its earlier journal entries, so they are voided.
+void Removals::close_all(std::span<Removal> group) {
+    std::vector<base::Status> outcomes;
+    std::vector<base::TopicPartition> synced;
+    storage::Journal* journal = nullptr;
+    for (auto& one : group) {
+        outcomes.push_back(one.partition ? one.partition->close_log() : base::ok());
+        if (one.partition && outcomes.back().ok()) synced.push_back(one.place.id);
+        if (one.place.journal != nullptr) journal = one.place.journal;
+        one.partition.reset();
+    }
+    const base::Status voided = journal != nullptr ? journal->forget_all(synced) : base::ok();
+    for (size_t i = 0; i < group.size(); ++i) {
+        outcomes[i].Update(voided);
+        if (!outcomes[i].ok()) {
+            dir_->set_synced(false);
+            spdlog::error("failed to close {}: {}", group[i].place.directory,
+                          base::message(outcomes[i]));
+        }
+        group[i].done(outcomes[i]);
+    }
+}
+
+void Removals::remove_all(std::span<Removal> group) {
     std::vector<Place> places;
     for (auto& one : group) {
         one.partition.reset();
@@ -54,7 +87,6 @@ void Removals::run() {
     }
     const auto outcomes = remove_now(places);
     for (size_t i = 0; i < group.size(); ++i) group[i].done(outcomes[i]);
-    if (keep_running()) run_soon();
 }
 
 /// Renames the directories durably.

@@ -16,9 +16,10 @@
 
 namespace replication {
 
-/// Permanently deletes partitions of one log directory. It uses at most one pool thread, however
-/// many partitions there are and however slow the disk is, which leaves the others for the syncs
-/// that producers wait for. Queued removals run as a group and share their syncs. Thread-safe.
+/// Deletes partitions of one log directory, or only closes those that may be undeleted. It uses at
+/// most one pool thread, however many partitions there are and however slow the disk is, which
+/// leaves the others for the syncs that producers wait for. Queued removals run as a group and
+/// share their syncs. Thread-safe.
 class Removals : public std::enable_shared_from_this<Removals> {
   public:
     /// A partition's directory gets this suffix before it is deleted, so that one left half-deleted
@@ -30,6 +31,7 @@ class Removals : public std::enable_shared_from_this<Removals> {
         storage::Log::Place place;
         std::unique_ptr<Partition> partition;            // abandoned; null if it was offline
         base::Function<void(const base::Status&)> done;  // runs on the pool
+        bool keep_data = false;
     };
 
     /// The shards must outlive the work on their pool.
@@ -45,6 +47,8 @@ class Removals : public std::enable_shared_from_this<Removals> {
     /// Runs only one group, so that other work on the pool is not starved.
     void run();
     std::vector<Removal> take_group();
+    void close_all(std::span<Removal>);
+    void remove_all(std::span<Removal>);
     /// Returns whether more is queued. If not, the next add() schedules a run.
     bool keep_running();
     std::vector<base::Status> rename_all(std::span<const storage::Log::Place>);

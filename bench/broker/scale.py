@@ -35,6 +35,7 @@ transaction.state.log.num.partitions=1
 offsets.retention.check.interval.ms=2000
 transaction.remove.expired.transaction.cleanup.interval.ms=2000
 log.cleaner.backoff.ms=1000
+deleted.topic.retention.ms=0
 """
 
 

@@ -14,7 +14,8 @@ from tests.support.wire import Body
 PARTITIONS = 12
 TOPIC_RESOURCE = 2
 MAX_TOPIC_PARTITIONS = 1000  # Apache Kafka rejects a topic of 10,000
-SETTINGS = "min.insync.replicas=2\n"
+# Kafka ignores the second option, and erases a deleted topic at once too.
+SETTINGS = "min.insync.replicas=2\ndeleted.topic.retention.ms=0\n"
 # Bounds the disk. Replacing the topic instead would make Kafka's JVM discard compiled code, and run cold for a minute.
 RETENTION = """log.retention.bytes=1
 log.retention.check.interval.ms=1000

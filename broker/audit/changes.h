@@ -22,6 +22,7 @@
     X(AddRaftVoter)                     \
     X(AlterClientQuotas)                \
     X(AlterConfigs)                     \
+    X(AlterDeletedTopic)                \
     X(AlterLink)                        \
     X(AlterPartitionReassignments)      \
     X(AlterUserScramCredentials)        \

@@ -7,6 +7,7 @@
 #include "config/broker_options.h"
 #include "config/group_options.h"
 #include "config/topic_options.h"
+#include "metadata/deleted_topic.h"
 #include "spdlog/fmt/fmt.h"
 #include "spdlog/fmt/ranges.h"
 
@@ -104,6 +105,19 @@ void describe(const kafka::CreateTopicsRequest& request,
                                         id_list(assigned.broker_ids));
         sink.add(results.apply(std::move(change)));
     }
+}
+
+void describe(const kafka::AlterDeletedTopicRequest& request,
+              const kafka::AlterDeletedTopicResponse& response, const ChangeSink& sink) {
+    const bool erases = request.action == kafka::AlterDeletedTopicRequest::Action::erase;
+    const auto* deleted = sink.image.deleted_topic(request.topic_id);
+    const std::string id = request.topic_id.to_string();
+    Change change{"topic",
+                  deleted ? deleted->topic->name : id,
+                  {{"action", erases ? "erase" : "undelete"}, {"topic_id", id}},
+                  response.error_code};
+    if (!erases) change.details.emplace_back("name", request.name);
+    sink.add(std::move(change));
 }
 
 void describe(const kafka::DeleteTopicsRequest& request,

@@ -86,4 +86,6 @@ MOLDAU_HANDLER(alter_share_group_offsets, AlterShareGroupOffsets)
 MOLDAU_HANDLER(delete_share_group_offsets, DeleteShareGroupOffsets)
 MOLDAU_HANDLER(alter_link, AlterLink)
 MOLDAU_HANDLER(describe_links, DescribeLinks)
+MOLDAU_HANDLER(alter_deleted_topic, AlterDeletedTopic)
+MOLDAU_HANDLER(describe_deleted_topics, DescribeDeletedTopics)
 #undef MOLDAU_HANDLER

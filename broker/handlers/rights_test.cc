@@ -303,6 +303,8 @@ std::vector<Row> rows() {
             [](auto& r, auto&) { r.action = kafka::AlterLinkRequest::Action::pause; },
             {cluster(Op::alter)}),
         row(describe_links, 0, nothing, {cluster(Op::describe)}),
+        row(alter_deleted_topic, 0, nothing, {cluster(Op::alter)}),
+        row(describe_deleted_topics, 0, nothing, {cluster(Op::describe)}),
 
         row(describe_acls, 3, nothing, {cluster(Op::describe)}),
         row(create_acls, 3, [](auto& r, auto&) { r.creations.resize(1); }, {cluster(Op::alter)}),

@@ -60,7 +60,8 @@ void add_groups(ShardFigures& to, const groups::Groups& groups) {
         std::min(durable.size(), ShardFigures::most_positions - to.positions.size());
     std::for_each_n(durable.begin(), positions, [&](const auto& one) {
         const auto& [key, value] = one;
-        to.positions.push_back({key.group, key.topic, key.partition, value.offset});
+        if (!groups::is_parked(key))
+            to.positions.push_back({key.group, key.topic, key.partition, value.offset});
     });
     to.left_out += groups.size() - groups_added + durable.size() - positions;
 }

@@ -92,7 +92,9 @@
     X(alter_share_group_offsets, changes, AlterShareGroupOffsets)           \
     X(delete_share_group_offsets, changes, DeleteShareGroupOffsets)         \
     X(alter_link, changes, AlterLink)                                       \
-    X(describe_links, reads, DescribeLinks)
+    X(describe_links, reads, DescribeLinks)                                 \
+    X(alter_deleted_topic, changes, AlterDeletedTopic)                      \
+    X(describe_deleted_topics, reads, DescribeDeletedTopics)
 
 #define MOLDAU_SERVE(key, name) \
     serve_request<kafka::name##Request, kafka::name##Response, &handlers::key>

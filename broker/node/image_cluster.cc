@@ -1,6 +1,7 @@
 #include "broker/node/image_cluster.h"
 
 #include "config/view.h"
+#include "metadata/deleted_topic.h"
 
 namespace broker {
 
@@ -49,6 +50,11 @@ std::optional<groups::TopicInfo> ImageCluster::topic(std::string_view name) cons
 
 std::optional<groups::TopicInfo> ImageCluster::topic(const base::TopicId& id) const {
     return info(image_->topic(id).get());
+}
+
+std::optional<groups::TopicInfo> ImageCluster::deleted_topic(const base::TopicId& id) const {
+    const auto* deleted = image_->deleted_topic(id);
+    return info(deleted ? deleted->topic.get() : nullptr);
 }
 
 std::vector<std::string_view> ImageCluster::topic_names(std::string_view after, size_t max) const {

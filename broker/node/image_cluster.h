@@ -21,6 +21,7 @@ class ImageCluster final : public groups::Cluster {
     uint64_t topic_set_hash() const override;
     std::optional<groups::TopicInfo> topic(std::string_view name) const override;
     std::optional<groups::TopicInfo> topic(const base::TopicId&) const override;
+    std::optional<groups::TopicInfo> deleted_topic(const base::TopicId&) const override;
     std::vector<std::string_view> topic_names(std::string_view after, size_t max) const override;
     const config::ConsumerGroupSettings& consumer_settings(std::string_view group) const override {
         return settings_.consumer(image_, group);

@@ -98,7 +98,7 @@ base::Status Node::Parts::keep_orphans(int64_t broker_epoch) {
         return image->position().index >= broker_epoch;
     }));
     const auto assigned = [&](const base::TopicPartition& id) {
-        const auto* p = image->partition(id);
+        const auto* p = image->stored_partition(id);
         return p != nullptr && has_replica(*p, settings.id);
     };
     RETURN_IF_ERROR(
@@ -140,8 +140,9 @@ base::Status Node::Parts::join() {
                                 std::move(done));
     });
     const auto image = io::run_on(home(), [this] { return member->service().image(); });
-    for (const auto& path : partitions->unclaimed(
-             [&image](const base::TopicPartition& id) { return image->partition(id) != nullptr; }))
+    for (const auto& path : partitions->unclaimed([&image](const base::TopicPartition& id) {
+             return image->stored_partition(id) != nullptr;
+         }))
         spdlog::warn(
             "{} belongs to no topic of this cluster and is ignored. If the topic was deleted, "
             "remove the directory by hand; if not, metadata is missing",

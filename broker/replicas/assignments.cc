@@ -63,6 +63,7 @@ replica::Assignment assignment(const metadata::Image& image, const config::Confi
                .recovery_epoch = p.last_recovery.epoch};
     for (const auto& report : p.log_reports) out.row.reported.push_back(report.broker);
     out.copy = assigned_copy(image, topic, p.index);
+    out.undelete_epoch = p.undelete_epoch;
     out.log_reports = metadata::log_reports_served(image);
     out.min_isr = config::min_isr(configs, topic.name, p.max_min_isr());
     const auto know = [&](base::BrokerId id) {

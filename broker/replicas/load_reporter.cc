@@ -5,7 +5,9 @@
 #include <filesystem>
 #include <utility>
 
+#include "broker/replicas/deleted_space.h"
 #include "config/balancer_options.h"
+#include "config/broker_options.h"
 #include "metadata/broker_flags.h"
 #include "metadata/features.h"
 
@@ -73,6 +75,8 @@ void LoadReporter::add_disks(Round& round) const {
     const bool all_cordoned = std::ranges::all_of(dirs, cordoned);
     // The controller sees a dynamic `*` itself, and without delay when it is removed.
     round.request.cordoned = all_cordoned && !metadata::cordoned_by_wildcard(*round.image, self);
+    round.request.topics_to_erase = topics_to_erase(
+        *round.image, deps_.partitions, configs.broker_int(config::kDeletedTopicMinFree));
     std::vector<std::string> volumes;
     int64_t total = 0, free = 0;
     for (size_t i = 0; i < dirs.size(); ++i) {

@@ -1,5 +1,6 @@
 #include "broker/replicas/metadata_follower.h"
 
+#include <algorithm>
 #include <atomic>
 
 #include "broker/replicas/assignments.h"
@@ -37,6 +38,15 @@ class Barrier {
     std::atomic<size_t> left_;
     base::Function<void()> all_done_;
 };
+
+/// An undeletion that follows its deletion within one delta matters only if it renames the topic.
+bool has_undeletion(const metadata::Delta& delta, const metadata::Image& image) {
+    return std::ranges::any_of(delta.topics(), [&](const auto& entry) {
+        const auto old = delta.base()->topic(entry.first);
+        return old ? old->name != image.topic(entry.first)->name
+                   : delta.base()->deleted_topic(entry.first) != nullptr;
+    });
+}
 
 }  // namespace
 
@@ -125,7 +135,7 @@ void MetadataFollower::discard_strays() {
     shards_.block([this, image = image_, leaving = leaving_, once = std::move(once_known_)] {
         partitions_.remove_strays([&](const base::TopicPartition& id) {
             if (!image || leaving.contains(id)) return false;
-            const auto* p = image->partition(id);
+            const auto* p = image->stored_partition(id);
             if (p != nullptr) return !here(*p);
             return !image->topic(id.topic) && once.topics.contains(id.topic) &&
                    image->position().index >= once.index;
@@ -295,11 +305,8 @@ void MetadataFollower::settle() {
     changes_.pop_front();
     // First what is gone: a topic of the same name may be there anew, and groups know no topic's
     // id.
-    for (const auto& [id, topic] : change.delta->removed_topics()) {
-        groups_.topic_deleted(topic->name, id);
-        for (const auto& p : topic->partitions) remove(*topic, p->index);
-    }
-    if (!change.delta->removed_topics().empty()) share_state_.topics_deleted();
+    remove_topics(change);
+    if (has_undeletion(*change.delta, *change.image)) groups_.check_topics();
     for (const auto& [id, topic_change] : change.delta->topics()) {
         const auto topic = change.image->topic(id);
         if (topic_change.configs && !topic_change.created) reconfigure(*change.image, *topic);
@@ -335,13 +342,34 @@ void MetadataFollower::remove_moved(const metadata::Image& image) {
     }
 }
 
-void MetadataFollower::remove(const metadata::Topic& topic, base::PartitionIndex index) {
+void MetadataFollower::remove_topics(const Change& change) {
+    const metadata::Delta& delta = *change.delta;
+    for (const auto& [id, topic] : delta.removed_topics()) {
+        groups_.topic_deleted(topic->name, id);
+        const bool kept = change.image->deleted_topic(id) != nullptr;
+        for (const auto& p : topic->partitions) remove(*topic, p->index, kept);
+    }
+    for (const auto& [id, topic] : delta.erased_topics())
+        for (const auto& p : topic->partitions)
+            partitions_.remove({id, p->index}, begin_removal({id, p->index}));
+    if (!delta.erased_topics().empty()) groups_.check_topics();
+    if (!delta.removed_topics().empty() || !delta.erased_topics().empty())
+        share_state_.topics_deleted();
+}
+
+base::Function<void(const base::Status&)> MetadataFollower::begin_removal(
+    const base::TopicPartition& id) {
+    leaving_.insert(id);
+    return [this, id](const base::Status&) { home_.post([this, id] { removed(id); }); };
+}
+
+void MetadataFollower::remove(const metadata::Topic& topic, base::PartitionIndex index,
+                              bool keep_data) {
     const base::TopicPartition id{topic.id, index};
     if (here_.erase(id) == 0) return;
-    leaving_.insert(id);
-    auto discard = [this, id] {
-        partitions_.remove(
-            id, [this, id](const base::Status&) { home_.post([this, id] { removed(id); }); });
+    auto discard = [this, id, keep_data, done = begin_removal(id)]() mutable {
+        if (keep_data) partitions_.retire(id, std::move(done));
+        else partitions_.remove(id, std::move(done));
     };
     if (topic.name == metadata::offsets_topic) groups_.remove(index, std::move(discard));
     else if (topic.name == metadata::transactions_topic)

@@ -118,7 +118,9 @@ class MetadataFollower {
                     const std::set<base::PartitionIndex>& changed);
     void note_partitions(const metadata::Topic&) const;
     void remove_moved(const metadata::Image&);
-    void remove(const metadata::Topic&, base::PartitionIndex);
+    void remove_topics(const Change&);
+    void remove(const metadata::Topic&, base::PartitionIndex, bool keep_data = false);
+    base::Function<void(const base::Status&)> begin_removal(const base::TopicPartition&);
     void removed(const base::TopicPartition&);
 
     const Settings& settings_;
@@ -133,7 +135,7 @@ class MetadataFollower {
     /// By an image these went to other brokers. They are deleted once one says so that knows this
     /// process: an older one may tell of the past of a replica that has come back since.
     absl::flat_hash_set<base::TopicPartition> moved_;
-    absl::flat_hash_set<base::TopicPartition> leaving_;  // being deleted
+    absl::flat_hash_set<base::TopicPartition> leaving_;  // being closed or deleted
     bool held_up_ = false;                               // by what is being deleted
     /// Of those that are here, not opened yet for want of descriptors, or of space.
     absl::flat_hash_set<base::TopicPartition> to_open_again_;

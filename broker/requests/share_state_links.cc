@@ -57,6 +57,10 @@ class ShareStateLinks::ShardLink final : public ShareStateCaller::Cluster {
         return local_.newest->partition(id) != nullptr;
     }
 
+    bool can_be_undeleted(const base::TopicId& id) const {
+        return local_.newest->deleted_topic(id) != nullptr;
+    }
+
     std::string ensure_topic() override {
         if (local_.newest->topic(metadata::share_state_topic))
             return "its partition of __share_group_state has no leader";
@@ -138,6 +142,10 @@ void ShareStateLinks::stop() {
 
 bool ShareStateLinks::exists(const io::Shard& here, const base::TopicPartition& id) const {
     return shard_links_[here.index()]->exists(id);
+}
+
+bool ShareStateLinks::can_be_undeleted(const io::Shard& here, const base::TopicId& id) const {
+    return shard_links_[here.index()]->can_be_undeleted(id);
 }
 
 void ShareStateLinks::submit(io::Shard& from, share::state::Request request,

@@ -40,6 +40,7 @@ class ShareStateLinks final : public share::StateClient, private share::state::E
     class ShardLink;
 
     bool exists(const io::Shard& here, const base::TopicPartition&) const override;
+    bool can_be_undeleted(const io::Shard& here, const base::TopicId&) const override;
     base::TimestampMs wall_clock() const override { return io::wall_clock(); }
 
     const Settings& settings_;

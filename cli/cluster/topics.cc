@@ -66,8 +66,10 @@ base::Status check_topic_ready(KafkaClient& client, const std::string& name) {
                : status;
 }
 
-base::Status delete_topic(KafkaClient& client, const std::string& name) {
+base::Result<int64_t> delete_topic(KafkaClient& client, const std::string& name,
+                                   kafka::Disposal disposal) {
     kafka::DeleteTopicsRequest request;
+    request.disposal = disposal;
     request.topic_names.push_back(name);
     request.timeout_ms = client.request_timeout_ms();
     constexpr kafka::Version by_name = 5;  // later versions also accept topic ids
@@ -82,14 +84,16 @@ base::Status delete_topic(KafkaClient& client, const std::string& name) {
                    ? base::not_found(base::message(error))
                    : error;
     }
-    return base::ok();
+    return response.responses.empty() ? 0 : response.responses.front().kept_for_ms;
 }
 
-base::Status find_and_delete_topic(KafkaClient& client, const std::string& name) {
+base::Result<int64_t> find_and_delete_topic(KafkaClient& client, const std::string& name,
+                                            kafka::Disposal disposal) {
     RETURN_IF_ERROR(client.topic(name).status());
-    const base::Status status = client.retry([&] { return delete_topic(client, name); });
+    auto kept_for_ms = client.retry([&] { return delete_topic(client, name, disposal); });
     // A retry at the next controller may find that the first attempt deleted the topic.
-    return absl::IsNotFound(status) ? base::ok() : status;
+    if (absl::IsNotFound(kept_for_ms.status())) return 0;
+    return kept_for_ms;
 }
 
 base::Result<PartitionErrors> delete_records(KafkaClient& client, const TopicOffsets& before) {

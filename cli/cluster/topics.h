@@ -7,6 +7,7 @@
 
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/offsets.h"
+#include "kafka/messages/delete_topics.h"
 
 namespace cli {
 
@@ -23,10 +24,11 @@ base::Result<bool> create_topic(KafkaClient& client, const NewTopic& topic,
                                 bool if_not_exists = false);
 /// Returns kAborted, for retry(), until every partition of a new topic has a known leader.
 base::Status check_topic_ready(KafkaClient& client, const std::string& name);
-/// kNotFound: there is no such topic.
-base::Status delete_topic(KafkaClient& client, const std::string& name);
+/// Returns how long the topic can be undeleted, in ms. kNotFound: there is no such topic.
+base::Result<int64_t> delete_topic(KafkaClient& client, const std::string& name, kafka::Disposal);
 /// Retries as needed. Returns kNotFound only if the topic did not exist beforehand.
-base::Status find_and_delete_topic(KafkaClient& client, const std::string& name);
+base::Result<int64_t> find_and_delete_topic(KafkaClient& client, const std::string& name,
+                                            kafka::Disposal);
 
 /// Deletes the records before these offsets, with retries. Returns the partitions that failed.
 base::Result<PartitionErrors> delete_records(KafkaClient& client, const TopicOffsets& before);

@@ -23,7 +23,7 @@ class DeleteTopicTest : public testing::Test {
         deletion_error_ = deletion_error;
         ASSIGN_OR_RETURN(auto client,
                          KafkaClient::connect({.bootstrap = broker_.endpoint().text()}));
-        return find_and_delete_topic(client, "orders");
+        return find_and_delete_topic(client, "orders", kafka::Disposal::keep).status();
     }
 
   private:

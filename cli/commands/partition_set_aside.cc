@@ -4,7 +4,6 @@
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
-#include "absl/time/time.h"
 #include "broker/settings.h"
 #include "cli/commands/options.h"
 #include "cli/local/folder.h"
@@ -12,6 +11,7 @@
 #include "cli/partitions/set_aside_records.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/time_text.h"
 #include "io/posix_disk.h"
 
 namespace cli {
@@ -134,10 +134,7 @@ void print_files_table(const std::vector<AsideFile>& files) {
         table.add({header.topic, std::to_string(header.id.index),
                    absl::StrCat(header.first, "-", header.end - 1), std::to_string(header.records),
                    std::to_string(header.committed_records), header.complete ? "yes" : "no",
-                   bytes_text(static_cast<int64_t>(bytes)),
-                   absl::FormatTime("%Y-%m-%dT%H:%M:%SZ", absl::FromUnixMillis(header.written_at),
-                                    absl::UTCTimeZone()),
-                   path});
+                   bytes_text(static_cast<int64_t>(bytes)), utc_text(header.written_at), path});
     table.print();
 }
 

@@ -75,6 +75,7 @@ struct Delete {
     bool if_exists = false;
     bool yes = false;
     bool dry_run = false;
+    bool erase = false;
 
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
@@ -87,16 +88,20 @@ struct Delete {
             client.set_deadline(common.deadline());  // the prompt may outlast --timeout
         }
         TopicOutcomes outcomes;
+        std::vector<std::string> kept;
+        const auto disposal = erase ? kafka::Disposal::erase : kafka::Disposal::keep;
         base::Status status =
             outcomes.collect(*names, [&](const std::string& name) -> base::Result<bool> {
-                const base::Status deleted = find_and_delete_topic(client, name);
-                if (if_exists && absl::IsNotFound(deleted)) return false;
-                RETURN_IF_ERROR(deleted);
+                const auto kept_for_ms = find_and_delete_topic(client, name, disposal);
+                if (if_exists && absl::IsNotFound(kept_for_ms.status())) return false;
+                RETURN_IF_ERROR(kept_for_ms.status());
+                if (*kept_for_ms > 0) kept.push_back(name);
                 return true;
             });
         if (status.ok() || !outcomes.changed.empty())
             outcomes.print(common.format, "deleted", if_exists ? "missing" : nullptr,
                            "does not exist");
+        if (!kept.empty() && common.format == Format::table) note_kept(kept);
         return status;
     }
 
@@ -120,6 +125,13 @@ struct Delete {
         for (const auto& [partition, reason] : listing.errors) add_row(partition, Json(), Json());
         print_partition_rows(common.format, {"TOPIC", "P", "START", "END"}, rows);
         return finish_dry_run(listing);
+    }
+
+    static void note_kept(const std::vector<std::string>& names) {
+        constexpr size_t max_names = 5;
+        print_note("the messages of " + abridged(names, max_names) +
+                   " stay on disk for a while: see moldau topic list --deleted, and moldau topic "
+                   "undelete");
     }
 
     static base::Status approve(const std::vector<std::string>& names) {
@@ -164,6 +176,9 @@ void add_topic(CLI::App& app, Chosen& chosen) {
                      "Only show the offsets that would be deleted");
     remove->add_flag("-y,--yes", remove_options->yes,
                      "Delete what --regex matches without a prompt");
+    remove->add_flag("--erase", remove_options->erase,
+                     "Erase the messages now, so that the topic can't be undeleted");
+    add_topic_undelete(*topic, chosen);
 }
 
 }  // namespace cli

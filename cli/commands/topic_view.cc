@@ -2,11 +2,15 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "base/contains.h"
+#include "cli/cluster/deleted_topics.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/offsets.h"
 #include "cli/commands/topic_selection.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/prompt.h"
+#include "cli/terminal/time_text.h"
 #include "kafka/messages/describe_log_dirs.h"
 
 namespace cli {
@@ -98,6 +102,7 @@ struct TopicList {
     Common common;
     TopicSelection selection;
     bool internal = false;
+    bool deleted = false;
 
     base::Result<std::vector<Topic>> find(KafkaClient& client) const {
         const auto wanted = selection.names.empty() ? TopicSelection{{".*"}, true} : selection;
@@ -106,8 +111,24 @@ struct TopicList {
         return found;
     }
 
+    base::Status list_deleted(KafkaClient& client) const {
+        ASSIGN_OR_RETURN(const auto found, describe_deleted_topics(client));
+        Table table({"TOPIC", "ID", "PARTITIONS", "DELETED", "KEPT UNTIL"});
+        auto json = Json::array();
+        for (const DeletedTopic& topic : found.topics) {
+            if (!selection.names.empty() && !base::contains(selection.names, topic.name)) continue;
+            table.add({topic.name, topic.topic_id.to_string(), std::to_string(topic.partitions),
+                       utc_text(topic.deleted_ms), utc_text(topic.expires_ms)});
+            json.push_back(deleted_topic_json(topic));
+        }
+        print_table_or_json(common.format, table, json);
+        if (found.retention_ms == 0) print_note(std::string(keeps_no_deleted_topics));
+        return base::ok();
+    }
+
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
+        if (deleted) return list_deleted(client);
         ASSIGN_OR_RETURN(const auto topics, find(client));
         Table table({"TOPIC", "PARTITIONS", "REPLICATION"});
         auto json = Json::array();
@@ -177,6 +198,8 @@ void add_topic_view(CLI::App& topic, Chosen& chosen) {
     auto [list, list_options] = add_client_command<TopicList>(topic, chosen, "list", "List topics");
     list_options->selection.add_options(*list)->description("Names (default: all)");
     list->add_flag("--internal", list_options->internal, "Also internal topics");
+    list->add_flag("--deleted", list_options->deleted, "Only those that can be undeleted")
+        ->excludes("--regex", "--internal");
 
     auto [describe, describe_options] = add_client_command<TopicDescribe>(
         topic, chosen, "describe", "Show a topic's partitions and configuration");

@@ -99,6 +99,7 @@ void add_partition_moves(CLI::App& partition, Chosen& chosen);  // move, status 
 void add_partition_set_aside(CLI::App& partition, Chosen& chosen);
 void add_topic_alter(CLI::App& topic, Chosen& chosen);
 void add_topic_trim(CLI::App& topic, Chosen& chosen);
+void add_topic_undelete(CLI::App& topic, Chosen& chosen);
 void add_topic_view(CLI::App& topic, Chosen& chosen);  // list and describe
 void add_user_import(CLI::App& user, Chosen& chosen);
 

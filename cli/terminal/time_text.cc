@@ -55,4 +55,8 @@ std::optional<base::TimestampMs> parse_time(std::string_view text, base::Timesta
     return std::max<base::TimestampMs>(absl::ToUnixMillis(*time), 0);
 }
 
+std::string utc_text(base::TimestampMs time) {
+    return absl::FormatTime("%Y-%m-%dT%H:%M:%SZ", absl::FromUnixMillis(time), absl::UTCTimeZone());
+}
+
 }  // namespace cli

@@ -1,5 +1,6 @@
 #pragma once
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "base/time.h"
@@ -13,5 +14,8 @@ std::optional<int64_t> parse_duration_ms(std::string_view text);
 /// ("2026-03-01"), or a date and time ("2026-03-01 14:30", RFC 3339). Without a zone it is UTC, as
 /// in Kafka's tools. A time before 1970 yields 0. Empty if `text` has none of these forms.
 std::optional<base::TimestampMs> parse_time(std::string_view text, base::TimestampMs now);
+
+/// "2026-03-01T14:30:00Z"
+std::string utc_text(base::TimestampMs);
 
 }  // namespace cli

@@ -4,7 +4,7 @@ moldau_library(decisions
         link_deletions.cc liveness.cc log_reports.cc mutation_quotas.cc names.cc partitions.cc placement.cc
         reassignments.cc rebalance.cc registry_topic.cc scram_users.cc security.cc tokens.cc topics.cc
         clocks.cc shared_defaults.cc
-        recovery.cc
+        deleted_topics.cc recovery.cc
     # election_mutants_test links a mutated copy instead.
     APART log_election.cc
     DEPS base identity proto kafka metadata rights)
@@ -21,7 +21,7 @@ moldau_test(controller_test
         log_election_test.cc log_reports_test.cc mutation_quotas_test.cc partitions_test.cc placement_test.cc
         reassignments_test.cc rebalance_test.cc registry_topic_test.cc security_test.cc tokens_test.cc topics_test.cc
         clocks_test.cc shared_defaults_test.cc
-        recovery_test.cc
+        deleted_topics_test.cc recovery_test.cc
     DEPS decisions link_decisions)
 
 add_executable(decisions_bench decisions_bench.cc)

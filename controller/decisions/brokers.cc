@@ -5,6 +5,7 @@
 
 #include "config/balancer_options.h"
 #include "config/broker_options.h"
+#include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/shared_defaults.h"
 #include "metadata/drained.h"
@@ -161,6 +162,7 @@ kafka::Outcome<Decision<int64_t>> register_broker(const State& state, Registrati
         d.records.push_back(
             metadata::broker_config_record(broker.id, config::kDrained, std::nullopt));
     clear_configs(state, broker.id, {config::broker_stop_approved}, d.records);
+    if (leaves == Shift::leaves_blank) record_lost_broker(state.image, broker.id, d.records);
     append_shift(state, {broker.id, leaves}, d.records);
     return d;
 }
@@ -182,6 +184,7 @@ kafka::Outcome<Decision<std::monostate>> unregister_broker(const State& state, B
     clear_configs(state, id,
                   {config::broker_leaving, config::broker_stop_approved, config::cordoned_log_dirs},
                   d.records);
+    record_lost_broker(state.image, id, d.records);
     preserve_safeguards(state, *broker, d.records);
     // Below metadata.version 13, the defaults depend on how many brokers there are.
     review_partitions(state, d.records);

@@ -41,6 +41,9 @@ bool has_or_had_links(const metadata::Image& image) {
 /// cluster as it is; empty: they could.
 std::string needs_more_than(int16_t level, const State& state) {
     const auto at = " level " + std::to_string(level);
+    if (level < metadata::kLevelWithSafeguards && !state.image.deleted_topics().empty())
+        return "there are deleted topics, which" + at +
+               " can't keep: undelete or erase those of moldau topic list --deleted";
     if (level < metadata::kLevelWithLinks && has_or_had_links(state.image))
         return "there are links, or topics that links copied, which" + at + " can't record";
     if (level < metadata::kLevelWithSchemaRegistry) {

@@ -11,22 +11,28 @@ namespace controller {
 
 namespace {
 
-base::Result<metadata::Partition> recovered_partition(metadata::Partition p, int64_t epoch_gap) {
-    if (std::max(p.leader_epoch, p.partition_epoch) + epoch_gap > INT32_MAX - kRecoveryEpochGap)
+base::Result<metadata::Partition> recovered_partition(const metadata::Partition& old,
+                                                      int64_t epoch_gap) {
+    if (std::max(old.leader_epoch, old.partition_epoch) + epoch_gap > INT32_MAX - kRecoveryEpochGap)
         return base::precondition("too few leader epochs are left for another recovery");
+    metadata::Partition p = awaiting_log_reports(old, static_cast<int32_t>(epoch_gap));
+    p.last_recovery = {.epoch = p.leader_epoch, .safe = false};
+    return p;
+}
+
+}  // namespace
+
+metadata::Partition awaiting_log_reports(metadata::Partition p, int32_t epoch_gap) {
     p.last_known_elr = metadata::last_complete_replicas(p);
     p.isr.clear();
     p.elr.clear();
     p.log_reports.clear();
     p.offline_replicas.clear();
     p.leader = metadata::kNoBroker;
-    p.leader_epoch += static_cast<int32_t>(epoch_gap);
-    p.partition_epoch += static_cast<int32_t>(epoch_gap);
-    p.last_recovery = {.epoch = p.leader_epoch, .safe = false};
+    p.leader_epoch += epoch_gap;
+    p.partition_epoch += epoch_gap;
     return p;
 }
-
-}  // namespace
 
 base::Result<metadata::ImagePtr> recovered_image(const metadata::ImagePtr& survivor, int32_t gaps) {
     const int64_t epoch_gap = int64_t{gaps} * kRecoveryEpochGap;
@@ -44,6 +50,9 @@ base::Result<metadata::ImagePtr> recovered_image(const metadata::ImagePtr& survi
             RETURN_IF_ERROR(delta.replay(metadata::partition_record(topic->id, row)));
         }
     }
+    // Lost metadata may have undeleted them. As orphans, their logs never expire.
+    for (const auto& [id, deleted] : survivor->deleted_topics())
+        RETURN_IF_ERROR(delta.replay(metadata::remove_topic_record(id)));
     RETURN_IF_ERROR(delta.replay(metadata::producer_ids_record(
         survivor->next_producer_id() + id_gap, metadata::kNoBroker, -1)));
     const auto& at = survivor->position();

@@ -21,4 +21,7 @@ inline bool awaits_recovery_election(const metadata::Partition& p) {
     return p.leader == metadata::kNoBroker && p.last_recovery.epoch == p.leader_epoch;
 }
 
+/// The row as after a crash of all replicas, with both epochs raised by `epoch_gap`.
+metadata::Partition awaiting_log_reports(metadata::Partition, int32_t epoch_gap);
+
 }  // namespace controller

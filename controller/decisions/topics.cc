@@ -7,10 +7,12 @@
 #include "config/described_config.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/configs.h"
+#include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/link_deletions.h"
 #include "controller/decisions/names.h"
 #include "controller/decisions/placement.h"
 #include "controller/decisions/registry_topic.h"
+#include "metadata/deleted_topic.h"
 #include "metadata/drained.h"
 #include "metadata/features.h"
 #include "metadata/link.h"
@@ -111,26 +113,6 @@ kafka::Outcome<Replicas> replicas_of(const State& state, const CreatableTopic& t
             " That is default.replication.factor: add a broker, or request fewer replicas."};
 }
 
-/// Name rules, and no topic that this one could be taken for. `others`: created by the same
-/// request.
-std::optional<Error> refused_topic_name(const State& state, const std::string& name,
-                                        const std::set<std::string>& others) {
-    if (auto why = refused_name(name)) return Error{ErrorCode::invalid_topic_exception, *why};
-    if (state.image.topic(name))
-        return Error{ErrorCode::topic_already_exists, "Topic '" + name + "' already exists."};
-    if (!may_collide(name)) return std::nullopt;
-    auto collides = [&](const std::string& other) -> std::optional<Error> {
-        if (!collide(name, other)) return std::nullopt;
-        return Error{ErrorCode::invalid_topic_exception,
-                     "Topic '" + name + "' collides with existing topic: " + other};
-    };
-    for (const auto& other : others)
-        if (auto e = collides(other)) return e;
-    for (const auto& [other, topic] : state.image.topics())
-        if (auto e = collides(other)) return e;
-    return std::nullopt;
-}
-
 kafka::Outcome<config::Configs> configs_of(const CreatableTopic& topic) {
     config::Configs out;
     for (const auto& c : topic.configs) {
@@ -200,6 +182,24 @@ std::optional<Error> copy_deletion_error(const metadata::Topic& topic) {
 
 }  // namespace
 
+std::optional<Error> refused_topic_name(const State& state, const std::string& name,
+                                        const std::set<std::string>& others) {
+    if (auto why = refused_name(name)) return Error{ErrorCode::invalid_topic_exception, *why};
+    if (state.image.topic(name))
+        return Error{ErrorCode::topic_already_exists, "Topic '" + name + "' already exists."};
+    if (!may_collide(name)) return std::nullopt;
+    auto collides = [&](const std::string& other) -> std::optional<Error> {
+        if (!collide(name, other)) return std::nullopt;
+        return Error{ErrorCode::invalid_topic_exception,
+                     "Topic '" + name + "' collides with existing topic: " + other};
+    };
+    for (const auto& other : others)
+        if (auto e = collides(other)) return e;
+    for (const auto& [other, topic] : state.image.topics())
+        if (auto e = collides(other)) return e;
+    return std::nullopt;
+}
+
 Decision<kafka::CreateTopicsResponse> create_topics(const State& state,
                                                     const kafka::CreateTopicsRequest& request,
                                                     std::span<const base::TopicId> ids,
@@ -246,7 +246,8 @@ Decision<kafka::CreateTopicsResponse> create_topics(const State& state,
 }
 
 Decision<kafka::DeleteTopicsResponse> delete_topics(const State& state,
-                                                    const kafka::DeleteTopicsRequest& request) {
+                                                    const kafka::DeleteTopicsRequest& request,
+                                                    base::TimestampMs now) {
     using Wanted = kafka::DeleteTopicsRequest::DeleteTopicState;
     Decision<kafka::DeleteTopicsResponse> d;
     std::vector<Wanted> wanted = request.topics;
@@ -259,6 +260,8 @@ Decision<kafka::DeleteTopicsResponse> delete_topics(const State& state,
         if (auto topic = find(w)) ++count[topic->id];
 
     const bool enabled = state.configs().broker_bool("delete.topic.enable");
+    const int64_t retention_ms =
+        request.disposal == kafka::Disposal::erase ? 0 : deleted_topic_retention_ms(state);
     std::set<std::pair<std::optional<std::string>, base::TopicId>> answered;
     for (const auto& w : wanted) {
         auto topic = find(w);
@@ -287,7 +290,10 @@ Decision<kafka::DeleteTopicsResponse> delete_topics(const State& state,
         }
         row.name = topic->name;
         row.topic_id = topic->id;
-        d.records.push_back(metadata::remove_topic_record(topic->id));
+        const bool kept = retention_ms > 0 && can_be_kept(*topic);
+        d.records.push_back(kept ? metadata::deleted_topic_record({topic, now})
+                                 : metadata::remove_topic_record(topic->id));
+        if (kept && request.disposal == kafka::Disposal::keep) row.kept_for_ms = retention_ms;
     }
     record_deleted_copies(state.image, d);
     return d;

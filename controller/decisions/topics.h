@@ -1,7 +1,11 @@
 #pragma once
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <span>
+#include <string>
 
+#include "base/time.h"
 #include "controller/decisions/decision.h"
 #include "kafka/messages/create_partitions.h"
 #include "kafka/messages/create_topics.h"
@@ -12,6 +16,11 @@ namespace controller {
 /// Partitions that one request may create at most; beyond, 44.
 constexpr size_t kMostPartitionsInOneRequest = 10'000;
 
+/// Name rules, and no topic that this one could be taken for. `others`: created by the same
+/// request.
+std::optional<kafka::Error> refused_topic_name(const State&, const std::string& name,
+                                               const std::set<std::string>& others = {});
+
 /// Each topic on its own: 17 (name), 36 (exists), 37, 38, 39, 40 (config), 42 (twice in the
 /// request, or counts beside an assignment by hand), 44 (too many partitions). `ids` has a fresh
 /// topic id for each topic of the request; `start` is for placement.
@@ -20,9 +29,9 @@ Decision<kafka::CreateTopicsResponse> create_topics(const State&, const kafka::C
                                                     uint64_t start);
 
 /// By name (3 if unknown) or by id (100); 42 for neither, both, or twice; 73 if deletion is
-/// disabled; 44 if a link is copying it.
-Decision<kafka::DeleteTopicsResponse> delete_topics(const State&,
-                                                    const kafka::DeleteTopicsRequest&);
+/// disabled; 44 if a link is copying it. `now` begins the time for which it can be undeleted.
+Decision<kafka::DeleteTopicsResponse> delete_topics(const State&, const kafka::DeleteTopicsRequest&,
+                                                    base::TimestampMs now = 0);
 
 /// 3, 37 (not more than now), 38, 39, 42 (twice in the request), 44 (too many partitions, or a
 /// read-only copy unless `by_link`).

@@ -9,6 +9,7 @@ namespace quorum {
 base::Result<absl::flat_hash_set<base::TopicId>> known_topics(const LogStore::Opened& opened) {
     absl::flat_hash_set<base::TopicId> out;
     for (const auto& [name, topic] : opened.image->topics()) out.insert(topic->id);
+    for (const auto& [id, deleted] : opened.image->deleted_topics()) out.insert(id);
     const auto collect = [&](const raft::Entry& one) -> base::Status {
         metadata::v1::Entry entry;
         if (one.kind != raft::EntryKind::data || !entry.ParseFromString(one.data))

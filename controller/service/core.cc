@@ -173,8 +173,10 @@ void Service::Core::found() {
     const auto levels = metadata::founding_levels(others);
     Records records{metadata::cluster_record(cluster_id_)};
     const auto version = levels.find(metadata::kMetadataVersion);
-    records.front().mutable_cluster()->set_balances_by_default(
-        version != levels.end() && version->second >= metadata::kLevelWithBalancer);
+    const int16_t level = version == levels.end() ? int16_t{0} : version->second;
+    auto* cluster = records.front().mutable_cluster();
+    cluster->set_balances_by_default(level >= metadata::kLevelWithBalancer);
+    cluster->set_keeps_deleted_topics(level >= metadata::kLevelWithSafeguards);
     for (const auto& [feature, level] : levels)
         records.push_back(metadata::feature_record(feature, level));
     take(std::move(records), [](const Error&, int64_t) {});

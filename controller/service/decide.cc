@@ -4,6 +4,7 @@
 #include "controller/balancer/guards.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/configs.h"
+#include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/links.h"
@@ -93,7 +94,17 @@ Decided<kafka::CreateTopicsResponse> decide(Service::Core& core,
 
 Decided<kafka::DeleteTopicsResponse> decide(Service::Core& core,
                                             const kafka::DeleteTopicsRequest& request) {
-    return decided(delete_topics(core.state(), request));
+    return decided(delete_topics(core.state(), request, cluster_time(core)));
+}
+
+Decided<kafka::AlterDeletedTopicResponse> decide(Service::Core& core,
+                                                 const kafka::AlterDeletedTopicRequest& request) {
+    return decided(alter_deleted_topic(core.state(), request));
+}
+
+Decided<kafka::DescribeDeletedTopicsResponse> decide(
+    Service::Core& core, const kafka::DescribeDeletedTopicsRequest& request) {
+    return {{}, describe_deleted_topics(core.state(), request)};
 }
 
 Decided<kafka::CreatePartitionsResponse> decide(Service::Core& core,
@@ -148,7 +159,11 @@ Decided<kafka::ReportLoadResponse> decide(Service::Core& core,
     if (const auto error = stale_epoch(core.state(), id, request.broker_epoch))
         return {{.unconfirmed = true}, controller::refused(request, *error)};
     core.balancing().report(request);
-    return {{.records = set_cordoned(core.state(), id, request.cordoned), .unconfirmed = true}, {}};
+    Verdict out{.records = erase_topics(core.state().image, request.topics_to_erase),
+                .unconfirmed = true};
+    if (out.records.empty()) out.records = set_cordoned(core.state(), id, request.cordoned);
+    else out.cause = fmt::format("broker {} is short of disk space", id.value);
+    return {std::move(out), {}};
 }
 
 Decided<kafka::AlterLinkResponse> decide(Service::Core& core,

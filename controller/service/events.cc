@@ -223,12 +223,16 @@ Events events_of(const metadata::Delta& delta, const metadata::Image& after,
         const auto old = delta.base()->topic(id);
         if (old && now) add_partition_events(after, *old, *now, change, reason, out);
         else if (now)
-            out.push_back({Event::info,
-                           fmt::format("[{}] topic created with {} partitions, ID {}{}", now->name,
-                                       now->partitions.size(), id.to_string(), suffix)});
+            out.push_back(
+                {Event::info, fmt::format("[{}] topic {} with {} partitions, ID {}{}", now->name,
+                                          delta.base()->deleted_topic(id) ? "undeleted" : "created",
+                                          now->partitions.size(), id.to_string(), suffix)});
     }
     for (const auto& [id, topic] : delta.removed_topics())
         out.push_back({Event::info, fmt::format("[{}] topic deleted, ID {}{}", topic->name,
+                                                id.to_string(), suffix)});
+    for (const auto& [id, topic] : delta.erased_topics())
+        out.push_back({Event::info, fmt::format("[{}] deleted topic erased, ID {}{}", topic->name,
                                                 id.to_string(), suffix)});
     for (const auto id : delta.brokers())
         add_lost_sole_replicas(delta.base()->broker(id), after.broker(id), after, out);

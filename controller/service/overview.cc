@@ -1,11 +1,14 @@
 // The nodes' reports, and the overview that shows them.
 #include "controller/service/overview.h"
 
+#include <algorithm>
 #include <set>
 
 #include "config/shared_options.h"
+#include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/shared_defaults.h"
 #include "controller/service/decide.h"
+#include "io/trusted_clock.h"
 #include "metadata/internal_topics.h"
 #include "metadata/partition_state.h"
 
@@ -46,7 +49,20 @@ Decided<kafka::ReportNodeResponse> decide(Service::Core& core,
             return file.is_broker ? core.clocks().has_reported(other) : members.has_id(other.value);
         });
     out.cause = "configuration of node " + std::to_string(id.value);
+    // A node reports only once its trusted clock has been resumed, and then every two seconds.
+    if (out.records.empty() && id.value == core.self().id && cluster.by_majority) {
+        out.records =
+            erase_expired_topics(core.state(), std::min(io::trusted_clock(), cluster.time));
+        out.cause = "past deleted.topic.retention.ms, or too many topics are deleted";
+    }
     return out;
+}
+
+base::TimestampMs cluster_time(Service::Core& core) {
+    const base::TimestampMs own = core.wall_clock();
+    core.clocks().report(base::BrokerId{core.self().id}, own, core.now());
+    const auto cluster = core.clocks().cluster_time(expected_clocks(core), core.now());
+    return cluster.by_majority ? cluster.time : own;
 }
 
 kafka::Overview overview_of(Service::Core& core) {

@@ -15,6 +15,7 @@
 #include "kafka/messages/create_topics.h"
 #include "kafka/messages/delete_acls.h"
 #include "kafka/messages/delete_topics.h"
+#include "kafka/messages/deleted_topics.h"
 #include "kafka/messages/describe_links.h"
 #include "kafka/messages/describe_quorum.h"
 #include "kafka/messages/elect_leaders.h"
@@ -37,6 +38,7 @@
     X(AllocateProducerIds)            \
     X(AlterClientQuotas)              \
     X(AlterConfigs)                   \
+    X(AlterDeletedTopic)              \
     X(AlterLink)                      \
     X(AlterPartition)                 \
     X(AlterPartitionReassignments)    \
@@ -48,6 +50,7 @@
     X(CreateTopics)                   \
     X(DeleteAcls)                     \
     X(DeleteTopics)                   \
+    X(DescribeDeletedTopics)          \
     X(DescribeLinks)                  \
     X(DescribeQuorum)                 \
     X(ElectLeaders)                   \

@@ -95,7 +95,7 @@ class Group final : private consumer::Group {
     StateCall start_call(StateCall::Kind, std::vector<StateCall::Partition>, Now);
     std::optional<StateCall> check_offsets_request(Now) const;
     void bump_empty_group(Turn&);
-    /// Leaves out deleted topics, whose state the share coordinators drop by themselves.
+    /// Leaves out erased topics, whose state the share coordinators drop by themselves.
     void write_state(StatePartitions, Turn&);
 
     std::optional<StatePartitions> state_;

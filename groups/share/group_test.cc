@@ -350,6 +350,24 @@ TEST_F(ShareGroupTest, TheStateOfADeletedTopicDoesNotKeepIt) {
     EXPECT_EQ(delete_group(), ErrorCode::none);
 }
 
+TEST_F(ShareGroupTest, KeepsTheStateOfATopicThatCanBeUndeleted) {
+    use_and_leave();
+    cluster.keep_deleted("t");
+    cluster.set_topic("u", 1);
+    Worker other{"other", {"u"}};
+    enter(other);
+    cluster.undelete(topic, "t");
+    time += 1'000;
+    EXPECT_FALSE(beat(ann).call.is_due()) << "it is not initialized again";
+    EXPECT_EQ(ann.assigned, both());
+}
+
+TEST_F(ShareGroupTest, ItsDeletionIncludesTopicsThatCanBeUndeleted) {
+    use_and_leave();
+    cluster.keep_deleted("t");
+    EXPECT_EQ(partitions_of(delete_state()), both());
+}
+
 TEST_F(ShareGroupTest, AMemberThatJoinsDuringADeletionWaitsForIt) {
     use_and_leave();
     const auto deletion = delete_state();

@@ -82,7 +82,7 @@ void Group::write_state(StatePartitions next, Turn& turn) {
     next.names.clear();
     const auto is_deleted = [&](const base::TopicId& id) {
         if (next.names.contains(id)) return false;
-        const auto topic = cluster().topic(id);
+        const auto topic = cluster().live_or_deleted_topic(id);
         if (topic) next.names.emplace(id, topic->name);
         return !topic;
     };
@@ -165,7 +165,8 @@ StateCall Group::delete_offsets(const OffsetsDeletion& deletion, Turn& turn) {
     auto next = state_partitions();
     std::vector<StateCall::Partition> partitions;
     for (const auto& [topic_id, name] : next.names) {
-        const auto topic = is_requested(topic_id) ? cluster().topic(topic_id) : std::nullopt;
+        const auto topic =
+            is_requested(topic_id) ? cluster().live_or_deleted_topic(topic_id) : std::nullopt;
         if (!topic) continue;
         next.deleting.push_back(topic_id);
         // All of them: the record does not list those that an earlier deletion has left behind.

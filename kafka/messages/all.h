@@ -27,6 +27,7 @@
 #include "kafka/messages/delete_share_group_offsets.h"
 #include "kafka/messages/delete_share_group_state.h"
 #include "kafka/messages/delete_topics.h"
+#include "kafka/messages/deleted_topics.h"
 #include "kafka/messages/describe_acls.h"
 #include "kafka/messages/describe_client_quotas.h"
 #include "kafka/messages/describe_cluster.h"

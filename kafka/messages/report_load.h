@@ -35,6 +35,8 @@ struct ReportLoadRequest {
     int64_t disk_free_bytes = -1;
     bool cordoned = false;                  // no log directory takes new replicas
     std::vector<PartitionData> partitions;  // omits empty, idle replicas
+    /// Deleted topics whose space this broker needs. From metadata.version 13 on.
+    std::vector<base::Uuid> topics_to_erase;
 
     static void fields(auto& m, auto& f) {
         f("broker_id", m.broker_id);
@@ -43,6 +45,7 @@ struct ReportLoadRequest {
         f("disk_free_bytes", m.disk_free_bytes);
         f("cordoned", m.cordoned);
         f("partitions", m.partitions);
+        f.tag(0, "topics_to_erase", m.topics_to_erase, since(0));
     }
     bool operator==(const ReportLoadRequest&) const = default;
 };

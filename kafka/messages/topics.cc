@@ -2,6 +2,7 @@
 #include "kafka/messages/create_partitions.h"
 #include "kafka/messages/create_topics.h"
 #include "kafka/messages/delete_topics.h"
+#include "kafka/messages/deleted_topics.h"
 
 namespace kafka {
 
@@ -9,6 +10,10 @@ MOLDAU_WIRE(CreateTopicsRequest);
 MOLDAU_WIRE(CreateTopicsResponse);
 MOLDAU_WIRE(DeleteTopicsRequest);
 MOLDAU_WIRE(DeleteTopicsResponse);
+MOLDAU_WIRE(AlterDeletedTopicRequest);
+MOLDAU_WIRE(AlterDeletedTopicResponse);
+MOLDAU_WIRE(DescribeDeletedTopicsRequest);
+MOLDAU_WIRE(DescribeDeletedTopicsResponse);
 MOLDAU_WIRE(CreatePartitionsRequest);
 MOLDAU_WIRE(CreatePartitionsResponse);
 

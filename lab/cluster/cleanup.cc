@@ -30,7 +30,9 @@ void clean_up(const CreatedResources& resources, const cli::Common& clients,
         if (!done.ok() && !absl::IsNotFound(done))
             warn("the " + what + " stays there: " + base::message(done));
     };
-    remove("topic " + resources.topic, [&] { return cli::delete_topic(*client, resources.topic); });
+    remove("topic " + resources.topic, [&] {
+        return cli::delete_topic(*client, resources.topic, kafka::Disposal::erase).status();
+    });
     if (resources.group.empty()) return;
     remove("group " + resources.group, [&] {
         RETURN_IF_ERROR(check_no_members(*client, resources.group));

@@ -94,7 +94,7 @@ base::Status send_burst(const cli::Common& clients, const Burst& burst,
     RETURN_IF_ERROR(before.retry([&] { return cli::check_topic_ready(before, topic.name); }));
     RETURN_IF_ERROR(produce_burst(clients, burst, interrupted));
     ASSIGN_OR_RETURN(cli::KafkaClient after, connect());
-    return cli::find_and_delete_topic(after, topic.name);
+    return cli::find_and_delete_topic(after, topic.name, kafka::Disposal::erase).status();
 }
 
 }  // namespace

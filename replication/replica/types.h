@@ -71,6 +71,7 @@ struct Assignment {
     std::map<BrokerId, Broker> brokers;  // those registered, of the replicas and this one
     bool log_reports = false;            // the controller accepts them
     Copy copy = {};                      // for the shell, which passes it to the log first
+    LeaderEpoch undelete_epoch = -1;     // for the shell; see metadata::Partition
 };
 
 /// Why a replica joined or left the ISR, or leads no more.

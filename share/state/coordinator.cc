@@ -129,7 +129,8 @@ void Coordinator::topics_deleted() {
 Coordinator::SweepStep Coordinator::sweep(const std::string& from) {
     const auto range = table_->next_range(from);
     auto effects = table_->sweep(environment_.wall_clock(), range, [this](const auto& partition) {
-        return environment_.exists(shard(), partition);
+        return environment_.exists(shard(), partition) ||
+               environment_.can_be_undeleted(shard(), partition.topic);
     });
     const WriteId last_write = effects.writes.empty() ? 0 : effects.writes.back().first;
     carry_out(std::move(effects));

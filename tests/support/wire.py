@@ -86,6 +86,8 @@ APIS = {
     "DeleteShareGroupOffsets": (92, range(0, 1), 0),
     "AlterLink": (20000, range(0, 1), 0),
     "DescribeLinks": (20001, range(0, 1), 0),
+    "AlterDeletedTopic": (20002, range(0, 1), 0),
+    "DescribeDeletedTopics": (20003, range(0, 1), 0),
 }
 
 

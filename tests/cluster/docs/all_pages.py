@@ -35,6 +35,7 @@ PAGES = {
     "runbooks/partitions": [*cluster("--brokers 5", "--set balancer.enable=false"), *ORDERS],
     "runbooks/restart": [*cluster(), *ORDERS],
     "runbooks/scaling": [*cluster("--set balancer.settle.ms=1000"), *ORDERS],
+    "runbooks/undelete": cluster("--set deleted.topic.min.free.percent=0"),
     "runbooks/upgrade": [*cluster(), *given("ln -s build/release new")],
 }
 # For each example, a command that succeeds once the example has worked.

@@ -418,6 +418,8 @@ EMPTY = {
     "DescribeShareGroupOffsets": lambda b: b.array([]),
     "AlterLink": lambda b: b.string("link").i8(3).string("").array([]).array([]).i32(1).array([]).i8(0),
     "DescribeLinks": lambda b: b.string(None),
+    "AlterDeletedTopic": lambda b: b.i8(0).raw(bytes(16)).string("name").i8(0).i32(1000),
+    "DescribeDeletedTopics": lambda b: b.string(None),
     "AddRaftVoter": lambda b: (b.string(None).i32(1000, 7).raw(bytes(16)).array([]),
                                b.since(1).i8(1)),
     "RemoveRaftVoter": lambda b: b.string(None).i32(7).raw(bytes(16)),

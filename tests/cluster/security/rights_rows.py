@@ -226,6 +226,8 @@ def cluster_rows(topic: Topic) -> list[KafkaRow]:
         row("UnregisterBroker", 0, "alter cluster", (99,), "i"),
         row("AlterLink", 0, "alter cluster", ("no-such-link", i8(3), "", [], [], 1, [], i8(0)), "i"),
         row("DescribeLinks", 0, "describe cluster", (None,), "i"),
+        row("AlterDeletedTopic", 0, "alter cluster", (i8(1), voter[1], "", i8(0), 1000), ""),
+        row("DescribeDeletedTopics", 0, "describe cluster", (None,), ""),
         row("AddRaftVoter", 0, "alter cluster", (None, 1000, *voter, []), "i"),
         row("RemoveRaftVoter", 0, "alter cluster", (None, *voter), "i"),
         row("DescribeAcls", 1, "describe cluster", acl, "i"),

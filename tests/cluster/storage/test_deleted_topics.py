@@ -1,4 +1,4 @@
-"""A topic that is deleted while a broker is down leaves nothing there."""
+"""A topic that is erased while a broker is down leaves nothing there."""
 
 import os
 import signal
@@ -25,7 +25,7 @@ def test_what_was_deleted_meanwhile_goes_at_the_start(three, how):
     wait_until(lambda: three.broker(1)["state"] != "running", "it is down")
     foreign = three.folder / "broker-1" / "data" / "AAAAAAAAAAEAAAAAAAAAAg.0"
     foreign.mkdir()
-    three("topic", "delete", "gone")
+    three("topic", "delete", "gone", "--erase")
     wait_until(lambda: len(partitions(three, 0)) == 2, "broker 0 has deleted its part")
     three.local("start", 1, "--detach")
     wait_until(lambda: len(partitions(three, 1)) == 3, "broker 1 deletes what it had")

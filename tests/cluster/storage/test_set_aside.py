@@ -79,7 +79,7 @@ def test_the_command_shows_exactly_what_an_unclean_election_lost(five):
     follower = ("--config", five.folder / f"broker-{FOLLOWER}/server.properties")
     assert set_aside("delete", TOPIC, *follower, "-o", "json").json == [follower_file]
     assert set_aside("list", *follower).out == "no records are set aside\n"
-    five("topic", "delete", TOPIC)
+    five("topic", "delete", TOPIC, "--erase")
     wait_until(lambda: Metrics(five, LEADER)(COMMITTED) == 0, "the files are deleted with their topic")
     assert not pathlib.Path(leader_file["file"]).exists()
 

@@ -1,0 +1,52 @@
+#include "cli/cluster/deleted_topics.h"
+
+#include <nlohmann/json.hpp>
+
+namespace cli {
+namespace {
+
+base::Result<Connection*> broker_with_undelete(KafkaClient& client) {
+    ASSIGN_OR_RETURN(Connection* const broker, client.any());
+    if (broker->serves(kafka::ApiKey::describe_deleted_topics)) return broker;
+    return base::precondition(broker->peer().text() +
+                              " keeps no deleted topics: it is Apache Kafka, or an older Moldau");
+}
+
+}  // namespace
+
+base::Result<kafka::DescribeDeletedTopicsResponse> describe_deleted_topics(
+    KafkaClient& client, const std::optional<std::string>& name) {
+    using Response = kafka::DescribeDeletedTopicsResponse;
+    return client.retry([&]() -> base::Result<Response> {
+        ASSIGN_OR_RETURN(auto response,
+                         client.call<Response>(broker_with_undelete(client),
+                                               kafka::DescribeDeletedTopicsRequest{name}));
+        RETURN_IF_ERROR(check_error(response, "can't list the deleted topics"));
+        return response;
+    });
+}
+
+base::Status alter_deleted_topic(KafkaClient& client, kafka::AlterDeletedTopicRequest request,
+                                 const std::string& context) {
+    return client.retry([&]() -> base::Status {
+        request.timeout_ms = client.request_timeout_ms();
+        ASSIGN_OR_RETURN(const auto response, client.call<kafka::AlterDeletedTopicResponse>(
+                                                  broker_with_undelete(client), request));
+        const std::string text = context + ": " + response.error_message.value_or("");
+        if (response.error_code == kafka::ErrorCode::unknown_topic_id) return base::not_found(text);
+        if (response.error_code == kafka::ErrorCode::topic_already_exists)
+            return base::already_exists(text);
+        return check_error(response, context);
+    });
+}
+
+Json deleted_topic_json(const DeletedTopic& topic) {
+    return {{"topic", topic.name},
+            {"id", topic.topic_id.to_string()},
+            {"partitions", topic.partitions},
+            {"deleted_ms", topic.deleted_ms},
+            {"expires_ms", topic.expires_ms},
+            {"lost_partitions", topic.lost_partitions}};
+}
+
+}  // namespace cli

@@ -1,0 +1,27 @@
+#pragma once
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cli/client/kafka_client.h"
+#include "cli/terminal/output.h"
+#include "kafka/messages/deleted_topics.h"
+
+namespace cli {
+
+using DeletedTopic = kafka::DescribeDeletedTopicsResponse::Topic;
+
+inline constexpr std::string_view keeps_no_deleted_topics =
+    "this cluster keeps no deleted topics: deleted.topic.retention.ms is 0, or metadata.version is "
+    "below 13";
+
+/// All, or those of one name. Retries as needed, as does the other.
+base::Result<kafka::DescribeDeletedTopicsResponse> describe_deleted_topics(
+    KafkaClient&, const std::optional<std::string>& name = std::nullopt);
+/// kNotFound: it has been erased. kAlreadyExists: the name is taken, or it is not deleted.
+base::Status alter_deleted_topic(KafkaClient&, kafka::AlterDeletedTopicRequest,
+                                 const std::string& context);
+
+Json deleted_topic_json(const DeletedTopic&);
+
+}  // namespace cli
