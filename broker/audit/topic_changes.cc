@@ -130,10 +130,15 @@ void describe(const kafka::DeleteTopicsRequest& request,
         by_name.add(*row.name, row.error_code);
         names[row.topic_id] = *row.name;
     }
-    for (const auto& name : request.topic_names) sink.add(by_name.apply({"topic", name}));
+    const auto add = [&](Change change) {
+        if (request.disposal == kafka::Disposal::erase)
+            change.details.emplace_back("erase", "true");
+        sink.add(std::move(change));
+    };
+    for (const auto& name : request.topic_names) add(by_name.apply({"topic", name}));
     for (const auto& topic : request.topics) {
         if (topic.name) {
-            sink.add(by_name.apply({"topic", *topic.name}));
+            add(by_name.apply({"topic", *topic.name}));
             continue;
         }
         const std::string id = topic.topic_id.to_string();
@@ -144,7 +149,7 @@ void describe(const kafka::DeleteTopicsRequest& request,
         if (change.resource.empty() && change.error &&
             outcome_of(*change.error) == Outcome::unknown)
             change.error = ErrorCode::unknown_topic_id;
-        sink.add(std::move(change));
+        add(std::move(change));
     }
 }
 

@@ -79,6 +79,16 @@ def test_the_history_of_a_topic(secured: Cluster) -> None:
     assert deleted.endswith("requested by User:admin from 127.0.0.1")
 
 
+def test_undeletion_and_erasure_are_recorded(secured: Cluster) -> None:
+    secured("topic", "create", "drafts")
+    secured("topic", "delete", "drafts")
+    topic_id = secured("topic", "undelete", "drafts", "-o", "json").json["undeleted"]["id"]
+    secured("topic", "delete", "drafts", "--erase")
+    assert fields(recorded(secured, 4, "--resource", "topic:drafts")[2:], "operation", "details") == [
+        ("AlterDeletedTopic", {"action": "undelete", "topic_id": topic_id, "name": "drafts"}),
+        ("DeleteTopics", {"erase": "true"})]
+
+
 def test_users_tokens_quotas_and_offsets_without_their_secrets(secured: Cluster) -> None:
     secured("user", "create", "carl", stdin="secret-of-carl\n")
     token = secured("token", "create", "-o", "json").json
