@@ -56,7 +56,8 @@ moldau_library(broker
         handlers/share_groups.cc handlers/share_state_calls.cc
         handlers/share_state.cc
         handlers/security.cc handlers/transactions.cc
-        link/copier.cc link/copier_reports.cc link/links.cc link/source.cc metrics/of_links.cc
+        link/copier.cc link/copier_reports.cc link/links.cc link/network_peers.cc link/source.cc
+        metrics/of_links.cc
         link/sync/context.cc link/sync/group_calls.cc link/sync/groups.cc link/sync/parts.cc link/sync/promoter.cc
         link/sync/group_options.cc
         link/sync/report.cc link/sync/rights.cc link/sync/supervisors.cc link/sync/task.cc link/sync/topics.cc
@@ -128,6 +129,13 @@ moldau_test(audit_test
 moldau_test(registry_node_test
     SOURCES registry/replayer_test.cc registry/worker_test.cc registry/writer_test.cc
     DEPS broker)
+
+moldau_test(link_node_test
+    SOURCES
+        link/copier_test.cc link/sync/groups_test.cc link/sync/promoter_test.cc link/sync/supervisors_test.cc
+        link/sync/task_test.cc link/sync/topics_test.cc
+    DEPS broker
+    THREADS)
 
 moldau_test(metrics_test
     SOURCES

@@ -16,8 +16,7 @@ class OffsetListing : public std::enable_shared_from_this<OffsetListing> {
   public:
     using Done = base::Function<void(std::vector<base::Result<ListedOffset>>)>;
 
-    OffsetListing(Cluster& cluster, std::vector<OffsetQuery> queries, bool read_committed,
-                  Done done)
+    OffsetListing(Client& cluster, std::vector<OffsetQuery> queries, bool read_committed, Done done)
         : cluster_(cluster),
           queries_(std::move(queries)),
           read_committed_(read_committed),
@@ -133,7 +132,7 @@ class OffsetListing : public std::enable_shared_from_this<OffsetListing> {
 
     static constexpr int32_t tiered_read_timeout_ms = 25'000;
 
-    Cluster& cluster_;
+    Client& cluster_;
     const std::vector<OffsetQuery> queries_;
     const bool read_committed_;
     Done done_;
@@ -146,7 +145,7 @@ class OffsetListing : public std::enable_shared_from_this<OffsetListing> {
 
 }  // namespace
 
-void list_offsets(Cluster& cluster, std::vector<OffsetQuery> queries,
+void list_offsets(Client& cluster, std::vector<OffsetQuery> queries,
                   base::Function<void(std::vector<base::Result<ListedOffset>>)> done,
                   bool read_committed) {
     std::make_shared<OffsetListing>(cluster, std::move(queries), read_committed, std::move(done))

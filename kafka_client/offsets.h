@@ -30,7 +30,7 @@ struct ListedOffset {
 /// the errors of a call: kNotFound for an unknown topic or partition, kPermissionDenied, and
 /// kUnavailable for all other error codes.
 /// With `read_committed`, the latest offset is the last stable offset.
-void list_offsets(Cluster&, std::vector<OffsetQuery>,
+void list_offsets(Client&, std::vector<OffsetQuery>,
                   base::Function<void(std::vector<base::Result<ListedOffset>>)> done,
                   bool read_committed = false);
 

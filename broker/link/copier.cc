@@ -119,7 +119,8 @@ void Copier::update_source(Link& link) {
         else
             link.source = std::make_unique<Source>(
                 Source::Dependencies{local_.shard, services_.partitions, rate_limits_},
-                link.metadata->id, link.settings.max_bytes_per_second, *std::move(settings));
+                link.metadata->id, link.settings.max_bytes_per_second,
+                peers_.connect_source(local_.shard, *std::move(settings)));
     }
     if (link.source) link.source->assign(std::move(fetching));
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "broker/link/led_copy.h"
+#include "broker/link/peers.h"
 #include "broker/link/rate_limits.h"
 #include "broker/link/source.h"
 #include "broker/services.h"
@@ -20,8 +21,8 @@ namespace broker::linking {
 /// repeats whatever the metadata does not show as done. It must outlive the shard's work.
 class Copier {
   public:
-    Copier(Services& services, Local& local, RateLimits& rate_limits)
-        : services_(services), local_(local), rate_limits_(rate_limits) {}
+    Copier(Services& services, Local& local, Peers& peers, RateLimits& rate_limits)
+        : services_(services), local_(local), peers_(peers), rate_limits_(rate_limits) {}
 
     /// All of these run on the shard.
     void on_image();
@@ -64,6 +65,7 @@ class Copier {
 
     Services& services_;
     Local& local_;
+    Peers& peers_;
     RateLimits& rate_limits_;
     metadata::ImagePtr image_;
     std::map<base::Uuid, Link> links_;  // by id

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "broker/link/copier.h"
-#include "broker/membership/controller_link.h"
 #include "metadata/features.h"
 #include "spdlog/spdlog.h"
 
@@ -203,10 +202,9 @@ void Copier::send(Report report) {
     const auto* const self = image_->broker(services_.settings.id);
     while (self != nullptr && (!report.events.empty() || !report.progress.empty())) {
         ++requests_in_flight_;
-        services_.controller.ask(
-            kafka::ReportCopiesRequest{self->id.value, self->epoch, take_rows(report.events),
-                                       take_rows(report.progress)},
-            kReportTimeout, local_.shard, [this](const auto&) { --requests_in_flight_; });
+        peers_.report_copies(
+            {self->id.value, self->epoch, take_rows(report.events), take_rows(report.progress)},
+            kReportTimeout, local_.shard, [this] { --requests_in_flight_; });
     }
 }
 

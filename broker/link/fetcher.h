@@ -18,7 +18,7 @@ class Fetcher {
     struct Dependencies {
         io::Shard& shard;
         replication::Partitions& partitions;
-        kafka_client::Cluster& client;
+        kafka_client::Client& client;
         RateLimits& rate_limits;
         base::Uuid link_id;
         int64_t max_bytes_per_second = -1;

@@ -46,9 +46,9 @@ std::map<std::string, SourceLeaders> leaders_in(const kafka::MetadataResponse& r
 }  // namespace
 
 Source::Source(const Dependencies& deps, const base::Uuid& link_id, int64_t max_bytes_per_second,
-               kafka_client::Settings settings)
-    : client_(deps.shard, std::move(settings)),
-      deps_{deps.shard, deps.partitions, client_, deps.rate_limits, link_id, max_bytes_per_second},
+               std::unique_ptr<kafka_client::Client> client)
+    : client_(std::move(client)),
+      deps_{deps.shard, deps.partitions, *client_, deps.rate_limits, link_id, max_bytes_per_second},
       refreshed_at_(deps.shard.now()) {}
 
 void Source::assign(LedCopies copies) {
@@ -99,7 +99,7 @@ void Source::find_leaders(LedCopies copies) {
     for (const auto& led : copies)
         if (topics.empty() || topics.back() != led->topic) topics.push_back(led->topic);
     finding_leaders_ = true;
-    client_.metadata(topics, [this, copies = std::move(copies)](const auto& response) {
+    client_->metadata(topics, [this, copies = std::move(copies)](const auto& response) {
         finding_leaders_ = false;
         if (response.ok()) {
             set_leaders(copies, *response);
@@ -130,7 +130,7 @@ void Source::list_offsets(Listing listing) {
                            listing.step < ends.size() ? ends.at(listing.step)
                                                       : led->copy.rules().start_timestamp});
     listing_offsets_ = true;
-    kafka_client::list_offsets(client_, std::move(queries),
+    kafka_client::list_offsets(*client_, std::move(queries),
                                [this, listing = std::move(listing)](const auto& results) {
                                    add_offsets(listing, results);
                                });

@@ -21,7 +21,7 @@ class Source {
     };
 
     Source(const Dependencies&, const base::Uuid& link_id, int64_t max_bytes_per_second,
-           kafka_client::Settings);
+           std::unique_ptr<kafka_client::Client>);
 
     void assign(LedCopies);
 
@@ -40,7 +40,7 @@ class Source {
     void add_offsets(const Listing&, const std::vector<base::Result<kafka_client::ListedOffset>>&);
     void finish_listing(const Listing&);
 
-    kafka_client::Cluster client_;
+    const std::unique_ptr<kafka_client::Client> client_;
     const Fetcher::Dependencies deps_;
     LedCopies copies_;
     std::map<Fetcher::Lane, Fetcher> fetchers_;

@@ -5,31 +5,19 @@
 #include <utility>
 
 #include "broker/audit/event.h"
-#include "broker/membership/controller_link.h"
 #include "broker/replicas/metadata_follower.h"
-#include "kafka/header.h"
 
 namespace broker::linking {
 
 namespace {
 
 constexpr std::chrono::milliseconds kHomeTimeout{10'000};
-constexpr char kSyncClientId[] = "moldau-link";
-constexpr char kSyncHost[] = "127.0.0.1";
 
 std::shared_ptr<const Principal> link_principal(const metadata::Link& link) {
     return std::make_shared<const Principal>(
         Principal{.name = std::string(audit::kLinkPrincipal) + link.name,
                   .authenticated = true,
                   .node = true});
-}
-
-base::Status decode_home_response(kafka_client::Call& call, kafka::Version version,
-                                  base::Bytes& frame) {
-    base::View body = frame;
-    RETURN_IF_ERROR(kafka::read_response_header(body, *call.api, version).status());
-    return call.decode({.bytes = base::MutableView(frame).last(body.size()), .version = version})
-        .status();
 }
 
 }  // namespace
@@ -42,17 +30,18 @@ struct SyncContext::Application {
     base::Result<Rejections> result = Rejections();
 };
 
-SyncContext::SyncContext(Services& services, Local& local, KafkaClient& home,
+SyncContext::SyncContext(Services& services, Local& local, Peers& peers,
                          std::shared_ptr<const metadata::Link> link, config::LinkSettings settings,
                          kafka_client::Settings source)
     : services_(services),
       local_(local),
-      home_(home),
+      peers_(peers),
       link_(std::move(link)),
       principal_(link_principal(*link_)),
       settings_(std::move(settings)),
       report_(link_->name, local.shard),
-      source_(local.shard, std::move(source)) {}
+      source_(peers.connect_source(local.shard, std::move(source))),
+      home_(peers.connect_home(principal_, kHomeTimeout)) {}
 
 const metadata::Link& SyncContext::link() {
     if (auto current = image().link(link_->name); current && current->id == link_->id)
@@ -62,40 +51,23 @@ const metadata::Link& SyncContext::link() {
 
 SendCall SyncContext::to_source() {
     return
-        [this](base::BrokerId to, kafka_client::Call call) { source_.send(to, std::move(call)); };
+        [this](base::BrokerId to, kafka_client::Call call) { source_->send(to, std::move(call)); };
 }
 
 SendCall SyncContext::to_home() {
-    return [this](base::BrokerId to, kafka_client::Call call) { send_home(to, std::move(call)); };
+    return [this](base::BrokerId to, kafka_client::Call call) {
+        call.done = guarded(std::move(call.done));
+        home_(to, std::move(call));
+    };
 }
 
 CallPtr SyncContext::node_call() const {
     return std::make_shared<Call>(Call{.services = services_,
                                        .local = local_,
-                                       .client_id = kSyncClientId,
-                                       .client_host = kSyncHost,
+                                       .client_id = Peers::client_id,
+                                       .client_host = Peers::client_host,
                                        .listener = HttpSettings::kListener,
                                        .principal = principal_});
-}
-
-void SyncContext::send_home(base::BrokerId to, kafka_client::Call call) {
-    const kafka::Api& api = *call.api;
-    const kafka::Version version = std::min(api.versions.to, call.options.versions.to);
-    auto frame = call.encode(version, kafka::detail::request_headroom(api, version, kSyncClientId));
-    kafka::detail::fill_request_head(frame, api, version, 0, kSyncClientId);
-    if (to == kafka_client::any_broker) to = services_.settings.id;
-    auto& idle = idle_[to];
-    if (idle.empty()) idle.push_back(KafkaClient::connect(to));
-    auto connection = std::move(idle.back());
-    idle.pop_back();
-    auto done = [this, to, version, connection,
-                 call = std::move(call)](base::Result<base::Bytes> response) mutable {
-        if (!response.ok()) return call.done(response.status());
-        idle_[to].push_back(std::move(connection));
-        call.done(decode_home_response(call, version, *response));
-    };
-    home_.send({principal_, std::string(kSyncHost) + ":0"}, std::move(frame.bytes),
-               guarded(std::move(done)), kHomeTimeout, std::move(connection));
 }
 
 void SyncContext::apply(std::vector<kafka::SyncLinkRequest> requests, Applied done) {
@@ -122,10 +94,9 @@ void SyncContext::apply_next(const std::shared_ptr<Application>& work) {
         if (work->index <= image().position().index) return shard().post(std::move(finish));
         return services_.metadata.when_at(work->index, shard(), std::move(finish), kHomeTimeout);
     }
-    using Outcome = kafka::Outcome<controller::Service::Answered<kafka::SyncLinkResponse>>;
-    services_.controller.ask(
+    peers_.sync_link(
         std::move(work->requests[work->sent++]), kHomeTimeout, shard(),
-        guarded([this, work](Outcome outcome) {
+        guarded([this, work](Peers::Synced outcome) {
             const kafka::Error error =
                 outcome.ok() ? kafka::Error{outcome->response.error_code,
                                             outcome->response.error_message.value_or("")}

@@ -1,12 +1,10 @@
 #pragma once
-#include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "broker/link/peers.h"
 #include "broker/link/sync/report.h"
-#include "broker/network/kafka_client.h"
 #include "broker/requests/call.h"
 #include "broker/services.h"
 #include "config/link_options.h"
@@ -16,9 +14,6 @@
 
 namespace broker::linking {
 
-/// Sends a call to a broker of the source, or of this cluster.
-using SendCall = std::function<void(base::BrokerId, kafka_client::Call)>;
-
 /// The two clusters of one link, as the parts of its supervisor use them. Lives on the shard of
 /// `local`. No callback runs inline, and none after it is destroyed.
 class SyncContext {
@@ -26,7 +21,7 @@ class SyncContext {
     using Rejections = std::vector<kafka::SyncLinkResponse::Rejection>;
     using Applied = base::Function<void(base::Result<Rejections>)>;
 
-    SyncContext(Services&, Local&, KafkaClient& home, std::shared_ptr<const metadata::Link>,
+    SyncContext(Services&, Local&, Peers&, std::shared_ptr<const metadata::Link>,
                 config::LinkSettings, kafka_client::Settings source);
 
     io::Shard& shard() const { return local_.shard; }
@@ -37,7 +32,7 @@ class SyncContext {
     const Settings& broker_settings() const { return services_.settings; }
     SyncReport& report() { return report_; }
 
-    kafka_client::Cluster& source() { return source_; }
+    kafka_client::Client& source() { return *source_; }
     SendCall to_source();
     /// The calls have a node's rights, and the link's name in the audit log.
     SendCall to_home();
@@ -60,18 +55,17 @@ class SyncContext {
   private:
     struct Application;
 
-    void send_home(base::BrokerId, kafka_client::Call);
     void apply_next(const std::shared_ptr<Application>&);
 
     Services& services_;
     Local& local_;
-    KafkaClient& home_;
+    Peers& peers_;
     std::shared_ptr<const metadata::Link> link_;
     const std::shared_ptr<const Principal> principal_;
     const config::LinkSettings settings_;
     SyncReport report_;
-    kafka_client::Cluster source_;
-    std::map<base::BrokerId, std::vector<std::shared_ptr<KafkaClient::Connection>>> idle_;
+    const std::unique_ptr<kafka_client::Client> source_;
+    const SendCall home_;
     const std::shared_ptr<const bool> alive_ = std::make_shared<const bool>(true);
 };
 

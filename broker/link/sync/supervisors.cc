@@ -5,7 +5,6 @@
 
 #include "broker/link/client_settings.h"
 #include "broker/link/sync/promoter.h"
-#include "io/run_on.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::linking {
@@ -34,7 +33,7 @@ class Supervisors::Supervisor {
                config::LinkSettings settings, const base::Result<kafka_client::Settings>& source)
         : id_(link->id),
           options_(link->options),
-          context_(owner.services_, owner.local_, owner.home_, link, std::move(settings),
+          context_(owner.services_, owner.local_, owner.peers_, link, std::move(settings),
                    sync_client_settings(source)),
           parts_(context_),
           promoter_(context_, parts_) {
@@ -73,8 +72,8 @@ class Supervisors::Supervisor {
     base::InstantMs reported_at_ = 0;
 };
 
-Supervisors::Supervisors(Services& services, Local& local)
-    : services_(services), local_(local), home_(services, local) {}
+Supervisors::Supervisors(Services& services, Local& local, Peers& peers)
+    : services_(services), local_(local), peers_(peers) {}
 
 Supervisors::~Supervisors() = default;
 
@@ -104,11 +103,8 @@ void Supervisors::add_figures(LinkFiguresByName& figures) const {
 }
 
 void Supervisors::stop() {
-    io::run_on(local_.shard, [this] {
-        stopped_ = true;
-        running_.clear();
-    });
-    home_.stop();
+    stopped_ = true;
+    running_.clear();
 }
 
 }  // namespace broker::linking

@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "broker/network/kafka_client.h"
+#include "broker/link/peers.h"
 #include "broker/services.h"
 #include "broker/shard/link_figures.h"
 
@@ -15,14 +15,14 @@ namespace broker::linking {
 /// positions either way. Lives on the shard of `local`.
 class Supervisors {
   public:
-    Supervisors(Services&, Local& local);
+    Supervisors(Services&, Local& local, Peers&);
     ~Supervisors();
 
     /// Call on the shard after Local::image has changed.
     void on_image();
     /// Adds the ages of the syncs. On the shard.
     void add_figures(LinkFiguresByName&) const;
-    /// Blocks; must not be called on the shard.
+    /// On the shard.
     void stop();
 
   private:
@@ -30,7 +30,7 @@ class Supervisors {
 
     Services& services_;
     Local& local_;
-    KafkaClient home_;
+    Peers& peers_;
     std::map<std::string, std::unique_ptr<Supervisor>> running_;
     bool stopped_ = false;
 };
