@@ -228,18 +228,23 @@ std::optional<Error> LinkChange::reverse_topic(const kafka::AlterLinkRequest::Re
                                  " (to leave it out: --exclude-topic)");
     if (!reversal.torn.empty() && !metadata::safeguards_served(image_))
         return needs_level("Reversals of torn transactions", metadata::kLevelWithSafeguards);
+    // An undone failover continues the earlier copying, so its checks for missed records still
+    // apply.
     const bool resumes = reversal.undoes_cut_over && topic->copy;
     write(*topic, {.link = link_.name,
                    .link_id = link_.id,
                    .source_topic_id = reversal.source_topic_id,
                    .epoch = topic->copy ? topic->copy->epoch + 1 : 0,
                    .since_ms = now_,
-                   .created_ms = resumes ? topic->copy->created_ms : 0});
+                   .created_ms = resumes ? topic->copy->created_ms : 0,
+                   .tombstones_since_ms = resumes ? topic->copy->tombstones_since_ms : 0});
     for (const auto& p : topic->partitions) {
         // The source has added a partition without an end after its cut-over: nothing is shared.
         const auto end = std::max<int64_t>(reversal.copied_ends[static_cast<size_t>(p->index)], 0);
         metadata::CopiedPartition reversed{.reversal_epoch = p->leader_epoch + 1,
                                            .reversal_offset = end};
+        reversed.began_empty =
+            resumes && end == 0 && metadata::copied_partition(*topic, p->index).began_empty;
         for (const auto& t : reversal.torn)
             if (t.partition_index == p->index &&
                 reversed.torn.size() < metadata::CopiedPartition::max_aborted)

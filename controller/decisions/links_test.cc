@@ -387,6 +387,22 @@ TEST_F(LinksTest, AFailoverIsUndoneAtItsOwnEnd) {
     EXPECT_TRUE(metadata::follows_source_start(orders(), std::nullopt));
 }
 
+TEST_F(LinksTest, AnUndoneFailoverStillNoticesMissedRecords) {
+    for (const char* retention : {"100", "900"})
+        copy("orders", 2, {{"delete.retention.ms", retention}});
+    for (const int32_t index : {0, 1}) report(index, {.kind = Kind::began_empty});
+    act(Action::failover);
+    report(0, {.kind = Kind::stopped, .offset = 0});
+    report(1, {.kind = Kind::stopped, .offset = 7});
+    auto request = creation("old");
+    request.action = Action::reverse;
+    request.reversals = {{"orders", orders().id, source_topic, {0, 7}, {}, true}};
+    ASSERT_EQ(alter(request).error_code, Code::none);
+    EXPECT_EQ(orders().copy->tombstones_since_ms, 900);
+    EXPECT_TRUE(metadata::copied_partition(orders(), 0).began_empty);
+    EXPECT_FALSE(metadata::copied_partition(orders(), 1).began_empty) << "it may be emptied";
+}
+
 TEST_F(LinksTest, MissedRecordsStopAPartitionUntilTheLossIsAccepted) {
     copy("orders", 1);
     report(0, {.offset = 7, .failure = base::CopyFailure::records_missed});
