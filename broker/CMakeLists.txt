@@ -132,8 +132,8 @@ moldau_test(registry_node_test
 
 moldau_test(link_node_test
     SOURCES
-        link/copier_test.cc link/sync/groups_test.cc link/sync/promoter_test.cc link/sync/supervisors_test.cc
-        link/sync/task_test.cc link/sync/topics_test.cc
+        link/copier_test.cc link/sync/groups_test.cc link/sync/promoter_test.cc link/sync/rights_test.cc
+        link/sync/supervisors_test.cc link/sync/task_test.cc link/sync/topics_test.cc
     DEPS broker
     THREADS)
 

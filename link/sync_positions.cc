@@ -78,8 +78,8 @@ kafka::OffsetCommitRequest PositionSync::plan(const std::string& group, const Po
         Seen& seen = observe(group, partition, wanted.offset, copy, now);
         const auto found = home.positions.find(partition);
         const Position* const ours = found == home.positions.end() ? nullptr : &found->second;
-        const bool is_cut = ours != nullptr && seen.is_in_cut_records(*ours, copy);
-        if (home.has_members && is_cut) {
+        seen.is_cut = ours != nullptr && seen.is_in_cut_records(*ours, copy);
+        if (home.has_members && seen.is_cut) {
             seen.cut_position = ours->offset;
             unsettled[partition.topic].add(cut_positions_note, group);
             continue;
@@ -98,7 +98,7 @@ kafka::OffsetCommitRequest PositionSync::plan(const std::string& group, const Po
             continue;
         }
         const base::Offset offset = std::min(wanted.offset, copy.end);
-        bool needed = ours == nullptr || ours->offset < offset || is_cut;
+        bool needed = ours == nullptr || ours->offset < offset || seen.is_cut;
         if (!needed && ours->offset > wanted.offset) {
             // An earlier supervisor may have committed it, before a rewind at the source.
             const bool by_link = !seen.applied && !home.had_members && ours->leader_epoch < 0 &&
@@ -124,6 +124,14 @@ void PositionSync::on_committed(const kafka::OffsetCommitRequest& commit, base::
         for (const auto& partition : topic.partitions)
             state.seen[{topic.name, partition.partition_index}].settle();
     if (state.refreshing) state.refreshed_at = now;
+}
+
+Notes PositionSync::groups_in_cut_records() const {
+    Notes out;
+    for (const auto& [group, state] : groups_)
+        if (std::ranges::any_of(state.seen, [](const auto& entry) { return entry.second.is_cut; }))
+            out.add(cut_positions_note, group);
+    return out;
 }
 
 void PositionSync::retain(const std::set<std::string>& groups) {

@@ -78,6 +78,8 @@ class PositionSync {
     /// Forgets all other groups.
     void retain(const std::set<std::string>& groups);
 
+    /// The groups that would skip records, as of their last plans.
+    Notes groups_in_cut_records() const;
     /// By topic. A position that is seen for the first time counts as changed.
     const std::map<std::string, PositionChange>& last_changes() const { return last_changes_; }
 
@@ -88,6 +90,7 @@ class PositionSync {
         /// The position here has been brought in line with it. A higher one is then not the link's.
         bool applied = false;
         base::Offset cut_position = -1;  // the position here that waits to be set back
+        bool is_cut = false;             // by the last plan, and until it is set back
 
         /// Whether the position here dates from before the cut, and lies beyond it and `offset`.
         bool is_in_cut_records(const Position& ours, const CopiedRange&) const;
@@ -95,6 +98,7 @@ class PositionSync {
         void settle() {
             overrides = false;
             applied = true;
+            is_cut = false;
         }
     };
     struct Group {

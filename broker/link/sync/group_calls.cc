@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "kafka/messages/alter_share_group_offsets.h"
+#include "kafka/messages/describe_groups.h"
 #include "kafka/messages/describe_share_group_offsets.h"
 #include "kafka/messages/offset_fetch.h"
 
@@ -125,6 +126,20 @@ void fetch_share_batch(const std::shared_ptr<const PositionsBatch>& batch, Conti
                                                   {.versions = {0, without_lag}}));
 }
 
+void add_states(const base::Result<kafka_client::Reply<kafka::DescribeGroupsResponse>>& reply,
+                ListedGroups& to) {
+    const auto add_error = [&to](const std::string& error, const std::string& group) {
+        to.errors.add("groups can't be described (" + error + ")", group);
+    };
+    if (!reply.ok()) return add_error(base::message(reply.status()), "");
+    for (const auto& row : reply->response.groups) {
+        const auto listed = to.groups.find(row.group_id);
+        if (row.error_code != kafka::ErrorCode::none)
+            add_error(error_text(row.error_code), row.group_id);
+        else if (listed != to.groups.end()) listed->second.row.group_state = row.group_state;
+    }
+}
+
 std::string first_partition_error(const auto& topics) {
     for (const auto& topic : topics)
         for (const auto& row : topic.partitions)
@@ -178,6 +193,29 @@ void list_groups(const SendCall& send, std::vector<base::BrokerId> brokers, List
              kafka_client::make_call<Response>(kafka::ListGroupsRequest{}, std::move(on_reply)));
     };
     for_each_async(count, count, std::move(list), std::move(done));
+}
+
+void describe_missing_states(const SendCall& send, const GroupsByCoordinator& groups,
+                             ListedGroups& listed, Continuation done) {
+    std::vector<std::pair<base::BrokerId, kafka::DescribeGroupsRequest>> requests;
+    for (const auto& [route, names] : groups)
+        for (const std::string& name : names) {
+            if (!listed.groups.at(name).row.group_state.empty()) continue;
+            if (requests.empty() || requests.back().first != route.coordinator ||
+                requests.back().second.groups.size() == kGroupsPerFetch)
+                requests.emplace_back(route.coordinator, kafka::DescribeGroupsRequest{});
+            requests.back().second.groups.push_back(name);
+        }
+    const size_t count = requests.size();
+    auto describe = [send, requests = std::move(requests), &listed](size_t i, Continuation next) {
+        auto on_reply = [&listed, next = std::move(next)](const auto& reply) mutable {
+            add_states(reply, listed);
+            next();
+        };
+        send(requests[i].first, kafka_client::make_call<kafka::DescribeGroupsResponse>(
+                                    requests[i].second, std::move(on_reply)));
+    };
+    for_each_async(count, kMaxGroupCalls, std::move(describe), std::move(done));
 }
 
 void fetch_positions(const SendCall& send, const GroupsByCoordinator& groups, bool require_stable,

@@ -37,6 +37,10 @@ struct GroupRoute {
     auto operator<=>(const GroupRoute&) const = default;
 };
 using GroupsByCoordinator = std::map<GroupRoute, std::vector<std::string>>;
+/// Fills in the states of these listed groups, if their brokers list none, as before Kafka 2.6.
+/// `listed` must live until `done` runs.
+void describe_missing_states(const SendCall&, const GroupsByCoordinator&, ListedGroups& listed,
+                             Continuation done);
 /// Reads all positions of the groups; those of a share group are its start offsets. Without
 /// `require_stable`, a position that a transaction is committing has its previous value. `to` must
 /// live until `done` runs.

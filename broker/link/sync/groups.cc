@@ -130,16 +130,24 @@ void GroupSync::read_source(const RoundPtr& round, const kafka::MetadataResponse
         round->outcome.errors.add("a partition of the source's __consumer_offsets has no leader");
     std::vector<base::BrokerId> brokers;
     for (const auto& broker : source.brokers) brokers.push_back({broker.node_id});
-    list_groups(context_.to_source(), std::move(brokers), round->source_groups, [this, round] {
-        GroupsByCoordinator selected;
-        for (const auto& [group, listed] : round->source_groups.groups) {
-            if (!context_.settings().groups.matches(group)) continue;
-            if (listed.is_share_group()) round->share_groups.insert(group);
-            selected[{listed.coordinator, listed.is_share_group()}].push_back(group);
-        }
+    list_groups(context_.to_source(), std::move(brokers), round->source_groups,
+                [this, round] { read_source_groups(round); });
+}
+
+void GroupSync::read_source_groups(const RoundPtr& round) {
+    GroupsByCoordinator selected;
+    for (const auto& [group, listed] : round->source_groups.groups) {
+        if (!context_.settings().groups.matches(group)) continue;
+        if (listed.is_share_group()) round->share_groups.insert(group);
+        selected[{listed.coordinator, listed.is_share_group()}].push_back(group);
+    }
+    auto fetch = [this, round, selected] {
         fetch_positions(context_.to_source(), selected, round->draining, round->source_positions,
                         [this, round] { probe_rights(round); });
-    });
+    };
+    // Only a promotion waits for members.
+    if (!round->draining) return fetch();
+    describe_missing_states(context_.to_source(), selected, round->source_groups, std::move(fetch));
 }
 
 void GroupSync::probe_rights(const RoundPtr& round) {
@@ -287,7 +295,10 @@ void GroupSync::finish(Round& round) {
                 pattern);
         context_.report().succeeded("groups", round.groups.size(), round.remarks);
     } else {
-        context_.report().failed("groups", errors);
+        // `failover` warns of these groups, and runs when the source is gone.
+        links::Notes notes = positions_.groups_in_cut_records();
+        notes.add(errors);
+        context_.report().failed("groups", notes);
     }
     outcome_ = std::move(round.outcome);
     outcome_.last_changes = positions_.last_changes();

@@ -29,6 +29,7 @@ class GroupSync {
     // The steps of a round, in order.
     void select_copies(Round&, const kafka::MetadataResponse& source);
     void read_source(const RoundPtr&, const kafka::MetadataResponse& source);
+    void read_source_groups(const RoundPtr&);
     void probe_rights(const RoundPtr&);
     void read_ends(const RoundPtr&);
     void read_home(const RoundPtr&);

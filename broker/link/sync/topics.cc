@@ -1,7 +1,9 @@
 #include "broker/link/sync/topics.h"
 
 #include <algorithm>
+#include <map>
 #include <span>
+#include <string>
 #include <utility>
 
 #include "broker/link/sync/task.h"
@@ -54,11 +56,15 @@ void add_effective_retention(const SyncContext& context, links::TopicSelection& 
 }
 
 /// Apart from the sync of topics, whose notes are replaced once the source is unreachable.
-void report_missing_topics(SyncContext& context, const links::NotesByTopic& problems) {
+void report_missing_topics(SyncContext& context, const std::vector<links::SelectedTopic>& selected,
+                           const links::NotesByTopic& problems) {
+    std::map<std::string, int32_t> source_partitions;
+    for (const auto& topic : selected) source_partitions[topic.name] = topic.partitions;
     links::Notes missing;
     for (const auto& [name, problem] : problems)
         if (const auto topic = context.image().topic(name);
-            !topic || !metadata::belongs_to(*topic, context.link()))
+            !topic || !metadata::belongs_to(*topic, context.link()) ||
+            std::ssize(topic->partitions) < source_partitions[name])
             missing.add(problem);
     if (missing.empty()) context.report().succeeded(kafka::new_topics_sync, 0);
     else context.report().failed(kafka::new_topics_sync, missing);
@@ -111,6 +117,8 @@ void TopicSync::describe_configs(const RoundPtr& round, size_t first, base::Func
         kafka_client::any_broker, std::move(request),
         [this, round, topics,
          done = std::move(done)](base::Result<kafka_client::Reply<Response>> reply) mutable {
+            // These topics are not created yet, and must not count as later ones.
+            if (!reply.ok()) round->applies_start = false;
             for (const auto& topic : topics)
                 plan(*round, topic,
                      reply.ok() ? described_configs(reply->response, topic.name)
@@ -165,7 +173,7 @@ void TopicSync::finish(Round& round, const SyncContext::Rejections& rejections) 
     links::Notes notes;
     for (const auto& [topic, problem] : problems_) notes.add(problem);
     context_.report().succeeded("topics", synced, notes);
-    report_missing_topics(context_, problems_);
+    report_missing_topics(context_, round.selection.topics, problems_);
     if (round.option_errors.empty())
         context_.report().succeeded("options", synced, round.options_left_out);
     else context_.report().failed("options", round.option_errors);
