@@ -307,6 +307,17 @@ TEST(LastValues, AValueOnOneSideNeedsALaterCommittedRecordOfItsKey) {
     EXPECT_EQ(values.difference(), "");
 }
 
+TEST(LastValues, ATransactionThatTheSourceHasCompactedNeedsItsMarker) {
+    using Side = LastValues::Side;
+    LastValues values(false);
+    values.add({.offset = 0, .key_hash = 1, .transaction = 6}, Side::both);
+    EXPECT_EQ(values.difference(), "");
+    values.add({.offset = 1, .key_hash = 2, .transaction = 7}, Side::copy);
+    EXPECT_TRUE(values.difference().starts_with("the transaction of producer 7 "));
+    values.add({.offset = 2, .kind = RecordDigest::Kind::abort, .transaction = 7}, Side::both);
+    EXPECT_EQ(values.difference(), "");
+}
+
 TEST(LastValues, TheSourcesLaterRecordsExplainAValueThatItHasCompacted) {
     LogCursor theirs = cursor_over({}, kafka::Codec::none);
     LogCursor ours = cursor_over({{0, "a"}}, kafka::Codec::none);

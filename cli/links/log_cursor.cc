@@ -140,6 +140,17 @@ base::Status LastValues::add_rest(LogCursor& source) {
     }
 }
 
+/// The source compacts no record of an open transaction, so it has ended this one.
+std::string LastValues::missed_marker() const {
+    for (const auto& [producer, records] : open_)
+        for (const auto& [record, side] : records)
+            if (side == Side::copy)
+                return "the transaction of producer " + std::to_string(producer) +
+                       " with the record at offset " + std::to_string(record.offset) +
+                       " is open only in the copy, which has missed its marker";
+    return "";
+}
+
 std::string LastValues::difference() const {
     int64_t keys = 0;
     Value first{.offset = INT64_MAX};
@@ -148,7 +159,7 @@ std::string LastValues::difference() const {
         ++keys;
         if (value.offset < first.offset) first = value;
     }
-    if (keys == 0) return "";
+    if (keys == 0) return missed_marker();
     return "the last value differs for " + counted(keys, "key") + ": only the " +
            (first.side == Side::copy ? "copy" : "source") + " has the one at offset " +
            std::to_string(first.offset);

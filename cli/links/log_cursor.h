@@ -74,6 +74,7 @@ class LastValues {
         Side side = Side::both;
     };
     void apply(const RecordDigest&, Side);
+    std::string missed_marker() const;
 
     const bool cut_over_;
     std::unordered_map<size_t, Value> last_;                                        // by key
