@@ -151,7 +151,7 @@ struct LinkReverse : LinkCommand {
         ASSIGN_OR_RETURN(KafkaClient here, KafkaClient::connect(common));
         ASSIGN_OR_RETURN(KafkaClient source,
                          connect_to_source(flags.source, flags.source_config, common.deadline()));
-        RETURN_IF_ERROR(add_reversals(here, source, request));
+        ASSIGN_OR_RETURN(const auto cut_over_links, add_reversals(here, source, request));
         kafka::AlterLinkRequest validation = request;
         validation.validate_only = true;
         ASSIGN_OR_RETURN(const auto changed, send(validation));
@@ -169,6 +169,7 @@ struct LinkReverse : LinkCommand {
                              return list_all_offsets(source, query);
                          }));
         out.partitions = reversed_partitions(request.reversals, ours, theirs);
+        add_divergences(cut_over_links, out.partitions);
         here.set_deadline(common.deadline());
         ASSIGN_OR_RETURN(const FollowStart follow, follow_start(here, request));
         ASSIGN_OR_RETURN(const auto dirs,
@@ -177,8 +178,9 @@ struct LinkReverse : LinkCommand {
         return out;
     }
 
-    base::Status add_reversals(KafkaClient& here, KafkaClient& source,
-                               kafka::AlterLinkRequest& request) const {
+    /// Returns the links that have recorded the cut-overs.
+    base::Result<std::vector<DescribedLink>> add_reversals(KafkaClient& here, KafkaClient& source,
+                                                           kafka::AlterLinkRequest& request) const {
         ASSIGN_OR_RETURN(const auto settings, link_settings(request.options));
         ASSIGN_OR_RETURN(const auto ours, metadata_of(here, {}));
         ASSIGN_OR_RETURN(const auto theirs, query_source(source, common, [&] {
@@ -198,7 +200,7 @@ struct LinkReverse : LinkCommand {
             // The patterns only choose among the link's topics.
             std::erase_if(request.options,
                           [](const auto& option) { return option.name.starts_with("topics."); });
-            return base::ok();
+            return std::vector{link};
         }
         RETURN_IF_ERROR(links.status());
         ASSIGN_OR_RETURN(request.reversals, find_reversals(*links, cluster, settings.topics));
@@ -209,7 +211,8 @@ struct LinkReverse : LinkCommand {
         std::erase_if(request.reversals, [&](const auto& reversal) {
             return std::ranges::count(found, reversal.name, &Topic::name) == 0;
         });
-        return warn_of_other_topics(here, settings, names);
+        RETURN_IF_ERROR(warn_of_other_topics(here, settings, names));
+        return *links;
     }
 
     base::Result<FollowStart> follow_start(KafkaClient& here,

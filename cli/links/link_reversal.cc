@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/contains.h"
+
 namespace cli {
 namespace {
 
@@ -22,6 +24,11 @@ const char* undo_obstacle(const DescribedCopy& topic, const std::string& our_clu
                 theirs.state != base::CopyState::writable)
                 return "the source now copies it from this cluster";
     return nullptr;
+}
+
+/// Such as a topic whose application has moved here for good, before a drill of the others.
+bool was_cut_over_singly(const DescribedLink& link, const DescribedCopy& topic) {
+    return link.state == base::LinkState::finished && topic.since_ms < link.since_ms;
 }
 
 }  // namespace
@@ -62,7 +69,12 @@ base::Result<Reversals> find_cut_overs(const DescribedLink& link, const std::str
     Reversals out;
     for (const DescribedCopy& topic : link.topics) {
         if (topic.state != base::CopyState::writable || !topics.matches(topic.name)) continue;
-        if (const char* const why = undo_obstacle(topic, our_cluster, source, source_links))
+        const char* why = undo_obstacle(topic, our_cluster, source, source_links);
+        if (was_cut_over_singly(link, topic) && !base::contains(topics.include, topic.name))
+            why =
+                "it was cut over before the rest of the link, and may be in use here. To undo that "
+                "too, name it in full with --topic";
+        if (why != nullptr)
             return with_exit_code(
                 Exit::unmet,
                 base::precondition("can't undo the failover of " + topic.name + ": " + why +

@@ -131,6 +131,41 @@ TEST(LinkReversal, IsUndoneOnlyWhileTheSourceHasTheWritableOriginal) {
     EXPECT_FALSE(undoes({}));
 }
 
+TEST(LinkReversal, AnEarlierCutOverIsUndoneOnlyIfItsTopicIsNamed) {
+    DescribedLink link = link_at(5, 5);
+    link.state = base::LinkState::finished;
+    link.since_ms = link.topics[0].since_ms = 1000;
+    link.topics[0].state = base::CopyState::writable;
+    kafka::MetadataResponse source;
+    source.topics.emplace_back().name = "orders";
+    source.topics[0].partitions.resize(1);
+    const auto undoes = [&](const std::string& pattern) {
+        return find_cut_overs(link, "source", source, {}, {{pattern}, {}}).ok();
+    };
+    EXPECT_TRUE(undoes("*"));
+    link.since_ms = 2000;
+    EXPECT_FALSE(undoes("*"));
+    EXPECT_TRUE(undoes("orders"));
+}
+
+TEST(ReversalPlan, DoesNotEmptyALogThatHadDiverged) {
+    DescribedLink link = link_at(100, 100);
+    link.topics[0].source_topic_id = {1, 2};
+    link.topics[0].partitions[0].failure = base::CopyFailure::diverged;
+    link.topics[0].partitions[0].failure_offset = 80;
+    ReversedPartitions partitions{{.name = {"orders", 0},
+                                   .query = {{1, 2}, 0, 100},
+                                   .cut = 100,
+                                   .here = {0, 110},
+                                   .source = {0, 120},
+                                   .replicas = {{.compacted = true}}}};
+    EXPECT_TRUE(plan_reversal(partitions, {}, {}).blockers.empty());
+    add_divergences({link}, partitions);
+    EXPECT_EQ(plan_reversal(partitions, {}, {}).blockers.size(), 1U);
+    partitions[0].here.end = 80;
+    EXPECT_TRUE(plan_reversal(partitions, {}, {}).blockers.empty()) << "the source has all of it";
+}
+
 TEST(ReversalPlan, DeletesHistoryOnlyIfTheCommandRequestsIt) {
     ReversedPartition p{.name = {"ledger", 0}, .cut = 100, .here = {0, 110}, .source = {90, 120}};
     EXPECT_EQ(plan_reversal({p}, {}, {}).blockers.size(), 1U) << "an older release would delete it";

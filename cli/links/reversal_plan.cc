@@ -11,9 +11,14 @@
 namespace cli {
 namespace {
 
+/// Whether a replica may drop its whole log, and copy it again.
+bool may_be_emptied(const ReversedPartition& p) {
+    return std::ranges::any_of(p.replicas, &kafka::ReplicaReversal::compacted);
+}
+
 /// Why the partition would lose its history, and how to keep it; null if it stays.
 const char* history_threat(const ReversedPartition& p, std::optional<bool> follows_start) {
-    if (std::ranges::any_of(p.replicas, &kafka::ReplicaReversal::compacted))
+    if (may_be_emptied(p))
         return "a compacted log is copied again. To keep them, use --exclude-topic";
     if (follows_start.value_or(p.replicas.empty()))
         return "the copy would follow the source's start. To keep them, use --set "
@@ -24,8 +29,7 @@ const char* history_threat(const ReversedPartition& p, std::optional<bool> follo
 void plan_history(const ReversedPartition& p, FollowStart follow, ReversalPlan& plan) {
     if (p.history() == 0 || metadata::is_repartition_topic(p.name.first)) return;
     // Without the drill, the link would have treated these records in the same way.
-    if (p.undoes_cut_over && std::ranges::none_of(p.replicas, &kafka::ReplicaReversal::compacted))
-        return;
+    if (p.undoes_cut_over && !may_be_emptied(p)) return;
     const char* const threat = history_threat(p, follow.value);
     if (threat == nullptr) plan.kept_history += p.history();
     else if (follow.by_this_command && follow.value == true) plan.deleted_history += p.history();
@@ -65,6 +69,20 @@ ReversedPartitions reversed_partitions(const Reversals& reversals, const OffsetL
                            reversal.undoes_cut_over});
         }
     return out;
+}
+
+void add_divergences(const std::vector<DescribedLink>& links, ReversedPartitions& partitions) {
+    std::map<base::TopicPartition, base::Offset> offsets;  // under the topic's ids in both clusters
+    for (const DescribedLink& link : links)
+        for (const DescribedCopy& topic : link.topics)
+            for (const DescribedCopyPartition& p : topic.partitions)
+                if (p.failure == base::CopyFailure::diverged)
+                    for (const base::TopicId& id : {topic.topic_id, topic.source_topic_id})
+                        offsets[{id, p.index}] = std::max<int64_t>(p.failure_offset, 0);
+    for (ReversedPartition& p : partitions)
+        if (const auto found = offsets.find({p.query.topic_id, p.query.partition_index});
+            found != offsets.end())
+            p.diverged_at = found->second;
 }
 
 base::Result<std::vector<ReversalLogDir>> describe_replicas(KafkaClient& client,
@@ -109,6 +127,13 @@ ReversalPlan plan_reversal(const ReversedPartitions& partitions,
     for (const ReversedPartition& p : partitions) {
         plan.lost += p.lost();
         plan_history(p, follow, plan);
+        // Any other log keeps these records, and stops as diverged again.
+        if (p.diverged_at >= 0 && p.diverged_at < p.here.end && may_be_emptied(p))
+            plan.blockers.push_back(
+                fmt::format("{}: the clusters diverged at offset {}, before the cut-over, and a "
+                            "compacted log is copied again without setting those records aside. "
+                            "Use --exclude-topic, or delete the topic here",
+                            partition_text(p.name), p.diverged_at));
         if (p.source.end < p.cut)
             plan.blockers.push_back(
                 fmt::format("{}: the source has lost records: it ends at offset {}, before the "

@@ -18,6 +18,7 @@ struct ReversedPartition {
     OffsetRange here, source;
     bool undoes_cut_over = false;
     std::vector<kafka::ReplicaReversal> replicas = {};  // those that have reported
+    base::Offset diverged_at = -1;  // where the copy stopped as diverged, before its cut-over
 
     /// The number of offsets that are truncated.
     int64_t lost() const;
@@ -29,6 +30,9 @@ using ReversedPartitions = std::vector<ReversedPartition>;
 /// The partitions of the reversals that both listings have.
 ReversedPartitions reversed_partitions(const Reversals&, const OffsetListing& here,
                                        const OffsetListing& source);
+
+/// Sets `diverged_at` from the links that were cut over.
+void add_divergences(const std::vector<DescribedLink>&, ReversedPartitions&);
 
 struct ReversalLogDir {
     int32_t broker = -1;
