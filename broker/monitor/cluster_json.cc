@@ -15,15 +15,10 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 using metadata::PartitionState;
+using metadata::plain_ids;
 using Query = std::map<std::string, std::string>;
 
 constexpr size_t most_partitions = 1000;
-
-Json ids(const std::vector<base::BrokerId>& brokers) {
-    auto out = Json::array();
-    for (const auto id : brokers) out.push_back(id.value);
-    return out;
-}
 
 std::string text(const Json& json) {
     return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
@@ -89,14 +84,14 @@ Json partition_json(const metadata::Topic& topic, const metadata::Partition& p,
             {"partition", p.index},
             {"leader", p.leader.value},
             {"leader_epoch", p.leader_epoch},
-            {"replicas", ids(p.replicas)},
-            {"isr", ids(p.isr)},
+            {"replicas", plain_ids(p.replicas)},
+            {"isr", plain_ids(p.isr)},
             {"min_isr", state.min_isr},
             {"offline", state.offline},
             {"under_min_isr", state.under_min_isr},
             {"under_replicated", state.under_replicated},
-            {"adding", ids(p.adding_replicas)},
-            {"removing", ids(p.removing_replicas)}};
+            {"adding", plain_ids(p.adding_replicas)},
+            {"removing", plain_ids(p.removing_replicas)}};
 }
 
 }  // namespace
@@ -164,7 +159,7 @@ RestartAnswer restart_json(const metadata::Image& image, const config::Configs& 
         if (blocked_by.size() == most_partitions) break;
         blocked_by.push_back({{"topic", block.topic},
                               {"partition", block.partition},
-                              {"isr", ids(block.isr)},
+                              {"isr", plain_ids(block.isr)},
                               {"min_isr", block.min_isr}});
     }
     const bool can = check.blocked_by.empty();

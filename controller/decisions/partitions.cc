@@ -6,6 +6,7 @@
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/elections.h"
+#include "metadata/partition_state.h"
 
 namespace controller {
 
@@ -92,7 +93,7 @@ Partition altered(const State& state, const metadata::Topic& topic, const Partit
 void tell(const Partition& p, Response::PartitionData& row) {
     row.leader_id = p.leader.value;
     row.leader_epoch = p.leader_epoch;
-    for (auto id : p.isr) row.isr.push_back(id.value);
+    row.isr = metadata::plain_ids(p.isr);
     row.leader_recovery_state = p.recovering ? kRecovering : 0;
     row.partition_epoch = p.partition_epoch;
 }

@@ -10,6 +10,7 @@
 #include "metadata/broker_flags.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
+#include "metadata/partition_state.h"
 
 namespace controller {
 
@@ -19,16 +20,11 @@ using base::BrokerId;
 using kafka::Error;
 using kafka::ErrorCode;
 using metadata::Partition;
+using metadata::plain_ids;
 using Ids = BrokerIds;
 using ReassignRequest = kafka::AlterPartitionReassignmentsRequest;
 using ReassignResponse = kafka::AlterPartitionReassignmentsResponse;
 using ListResponse = kafka::ListPartitionReassignmentsResponse;
-
-std::vector<int32_t> plain(const Ids& ids) {
-    std::vector<int32_t> out;
-    for (auto id : ids) out.push_back(id.value);
-    return out;
-}
 
 /// Begins a move. Replicas that an earlier move was adding and this one doesn't want are both added
 /// and removed: they go with the end of the move, or when it is taken back.
@@ -117,9 +113,9 @@ void list(const metadata::Topic& topic, const std::set<int32_t>* only, ListRespo
     for (const auto& p : topic.partitions)
         if (p->is_reassigning() && (!only || only->contains(p->index)))
             rows.partitions.push_back({.partition_index = p->index,
-                                       .replicas = plain(p->replicas),
-                                       .adding_replicas = plain(p->adding_replicas),
-                                       .removing_replicas = plain(p->removing_replicas)});
+                                       .replicas = plain_ids(p->replicas),
+                                       .adding_replicas = plain_ids(p->adding_replicas),
+                                       .removing_replicas = plain_ids(p->removing_replicas)});
     if (!rows.partitions.empty()) response.topics.push_back(std::move(rows));
 }
 

@@ -158,9 +158,7 @@ void Metadata::report(BrokerId from, const Report& report) {
 
 void Metadata::move(const std::vector<BrokerId>& to) {
     kafka::AlterPartitionReassignmentsRequest request;
-    std::vector<int32_t> ids;
-    for (const BrokerId id : to) ids.push_back(id.value);
-    request.topics.push_back({kTopic, {{partition_.index, ids}}});
+    request.topics.push_back({kTopic, {{partition_.index, metadata::plain_ids(to)}}});
     commit(controller::alter_reassignments(state(), request));
 }
 
