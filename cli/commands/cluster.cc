@@ -2,6 +2,7 @@
 
 #include <cstdio>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "absl/strings/str_join.h"
 #include "cli/cluster/describe.h"
@@ -23,12 +24,9 @@ struct ClusterStatus {
                          read_access(common.command_config, common.properties));
         const Survey survey =
             cli::survey(named, access, common.timeout() * 2 / 5);  // twice, at most
-        ClusterOverview overview;
         BalanceStatus balance;
-        const auto metadata = read_topics(survey, access, deadline, overview, balance);
-        Health health = health_of(survey, metadata, overview.min_isr, balance);
-        health.config_warnings = overview.config_warnings;
-        health.clock_problems = overview.clock_problems;
+        auto overview = read_overview(survey, access, deadline, balance);
+        const Health health = assess(survey, std::move(overview), balance);
         if (common.format == Format::json) print_json(health.json());
         else std::printf("%s\n", health.line(has_colour(STDOUT_FILENO)).c_str());
         std::fflush(stdout);  // the verdict stays first where both streams go into one pipe
@@ -41,6 +39,16 @@ struct ClusterStatus {
         return outcome(health);
     }
 
+    static Health assess(const Survey& survey, base::Result<ClusterOverview> overview,
+                         const BalanceStatus& balance) {
+        if (!overview.ok()) return health_of(survey, overview.status(), {}, balance);
+        Health health =
+            health_of(survey, std::move(overview->metadata), overview->min_isr, balance);
+        health.config_warnings = std::move(overview->config_warnings);
+        health.clock_problems = std::move(overview->clock_problems);
+        return health;
+    }
+
     static base::Status outcome(const Health& health) {
         if (health.state() == State::healthy) return base::ok();
         std::string all = absl::StrJoin(health.problems(), "; ");
@@ -50,16 +58,14 @@ struct ClusterStatus {
     }
 
     /// From the broker that knows most.
-    static base::Result<kafka::MetadataResponse> read_topics(const Survey& survey,
-                                                             const Access& access,
-                                                             Deadline deadline,
-                                                             ClusterOverview& overview,
-                                                             BalanceStatus& balance) {
+    static base::Result<ClusterOverview> read_overview(const Survey& survey, const Access& access,
+                                                       Deadline deadline, BalanceStatus& balance) {
         const Witness* best = survey.best();
         if (best == nullptr) return base::unavailable("no broker answers");
         ASSIGN_OR_RETURN(KafkaClient client,
                          KafkaClient::connect(best->address.text(), access, deadline));
         if (best->quorum) balance = balance_status_or_empty(client, kafka::BalanceQuery::plan);
+        ClusterOverview overview;
         if (best->quorum || !best->quorum_known) {
             ASSIGN_OR_RETURN(overview,
                              client.retry([&] { return cluster_overview(client, false); }));
@@ -75,7 +81,7 @@ struct ClusterStatus {
                                   metadata);
         RETURN_IF_ERROR(client.retry(
             [&] { return overview.load_min_isr(client, topics_out_of_sync(metadata)); }));
-        return metadata;
+        return overview;
     }
 };
 
