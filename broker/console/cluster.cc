@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <cctype>
 #include <set>
+#include <utility>
 
 #include "absl/strings/str_join.h"
 #include "broker/monitor/cluster_json.h"
 #include "io/host.h"
+#include "kafka/messages/list_partition_reassignments.h"
 #include "metadata/broker_flags.h"
 #include "metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
@@ -23,6 +25,8 @@ using metadata::PartitionState;
 using Ids = std::set<BrokerId>;
 
 constexpr size_t kMaxNamedPartitions = 3;
+/// The overview waits for the response, also while the controller hangs.
+constexpr int32_t kNodeProblemsTimeoutMs = 2000;
 
 /// The partition counts of one broker.
 struct BrokerLoad {
@@ -185,7 +189,27 @@ void add_broker_notes(const Image& image, Problems& out) {
     note(left, "empty, and can be removed.", "Once it has stopped, it is unregistered by itself.");
 }
 
-Json problems(const Image& image, const Totals& totals, const ControllerContact& contact) {
+void add_node_problems(const base::Result<NodeProblems>& nodes, Problems& out) {
+    if (!nodes.ok())
+        return out.note("The controller has not said whether the nodes' clocks and options agree.",
+                        base::message(nodes.status()), "");
+    for (const std::string& clock : nodes->clocks)
+        out.warn(capitalize(clock) + ".",
+                 "Synchronize the clocks. Until then, nothing expires ahead of the cluster's time.",
+                 "");
+    for (const std::string& warning : nodes->configs)
+        out.warn("An option may differ between the nodes.", capitalize(warning) + ".", "");
+}
+
+base::Result<NodeProblems> read_node_problems(
+    const kafka::ListPartitionReassignmentsResponse& response) {
+    if (response.error_code != kafka::ErrorCode::none)
+        return base::unavailable(error_text(response.error_code, response.error_message));
+    return NodeProblems{response.overview.clock_problems, response.overview.config_warnings};
+}
+
+Json problems(const Image& image, const Totals& totals, const ControllerContact& contact,
+              const base::Result<NodeProblems>& nodes) {
     Problems out;
     add_staleness(contact, out);
     Ids fenced;
@@ -227,6 +251,7 @@ Json problems(const Image& image, const Totals& totals, const ControllerContact&
                                     ? "Further replicas may have failed since."
                                     : "Nothing is refused, but one more failure may change that."),
             "partitions?state=under-replicated");
+    add_node_problems(nodes, out);
     if (totals.moving > 0)
         out.note(partition_phrase(totals.moving, "moves", "move") + " to other brokers.",
                  "To see how far: moldau partition status --watch", "");
@@ -256,8 +281,19 @@ Json broker_row(const Image& image, const metadata::Broker& broker, const Broker
 
 }  // namespace
 
+void request_node_problems(const Session& session,
+                           base::Function<void(base::Result<NodeProblems>)> done) {
+    using Request = kafka::ListPartitionReassignmentsRequest;
+    Request request;
+    request.timeout_ms = kNodeProblemsTimeoutMs;
+    request.topics.emplace();  // no rows are needed
+    request.overview = true;
+    session.send<kafka::ListPartitionReassignmentsResponse>(request, Request::api.versions.to,
+                                                            read_node_problems, std::move(done));
+}
+
 http::Response overview(const Image& image, const config::Configs& static_configs,
-                        const ControllerContact& contact) {
+                        const ControllerContact& contact, const base::Result<NodeProblems>& nodes) {
     auto totals = compute_totals(image, static_configs);
     auto rows = Json::array();
     for (const auto& [id, broker] : image.brokers())
@@ -268,7 +304,7 @@ http::Response overview(const Image& image, const config::Configs& static_config
          {"stale", contact.stale()},
          {"topics", image.topics().size()},
          {"partitions", totals.partitions},
-         {"problems", problems(image, totals, contact)},
+         {"problems", problems(image, totals, contact, nodes)},
          {"brokers", std::move(rows)}});
 }
 

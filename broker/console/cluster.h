@@ -1,7 +1,12 @@
 #pragma once
 #include <cstdint>
+#include <string>
+#include <vector>
 
+#include "base/function.h"
+#include "base/status.h"
 #include "broker/console/json.h"
+#include "broker/console/session.h"
 #include "metadata/image.h"
 
 /// The console's overview of the cluster, based on the metadata.
@@ -16,8 +21,18 @@ struct ControllerContact {
     bool stale() const { return controller < 0 || !in_session; }
 };
 
+/// As `moldau cluster status` reports them.
+struct NodeProblems {
+    std::vector<std::string> clocks;
+    std::vector<std::string> configs;
+};
+
+/// Requests them from the active controller.
+void request_node_problems(const Session&, base::Function<void(base::Result<NodeProblems>)> done);
+
 /// Lists the brokers with their load, and the cluster's problems with advice on each.
+/// `nodes` has the problems that only the active controller knows.
 http::Response overview(const metadata::Image&, const config::Configs& static_configs,
-                        const ControllerContact&);
+                        const ControllerContact&, const base::Result<NodeProblems>& nodes);
 
 }  // namespace broker::console

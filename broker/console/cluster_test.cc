@@ -26,7 +26,7 @@ class ConsoleClusterTest : public testing::Test {
         cluster.add_topic("<b>", 2, 1);
     }
     Json get_overview(const ControllerContact& contact = {.controller = 0}) {
-        return Json::parse(overview(*cluster.image, {}, contact).body);
+        return Json::parse(overview(*cluster.image, {}, contact, NodeProblems{}).body);
     }
     Json find(
         const Query& query, const monitor::Sees& is_visible = [](const auto&) { return true; }) {

@@ -285,8 +285,13 @@ void Console::serve_session(const RequestContext& context, Reply reply) {
           is_allowed(context, Operation::describe, ResourceType::cluster, rights::kClusterName)}}));
 }
 
-void Console::serve_overview(const RequestContext&, Reply reply) {
-    reply(overview(*image_, settings_.static_configs, contact_));
+void Console::serve_overview(const RequestContext& context, Reply reply) {
+    auto finish = [this,
+                   reply = std::move(reply)](const base::Result<NodeProblems>& nodes) mutable {
+        reply(overview(*image_, settings_.static_configs, contact_, nodes));
+    };
+    if (contact_.stale()) return finish(NodeProblems{});
+    request_node_problems(context.session, std::move(finish));
 }
 
 void Console::serve_topics(const RequestContext& context, Reply reply) {

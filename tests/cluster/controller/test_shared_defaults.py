@@ -4,13 +4,14 @@ import json
 import pathlib
 import struct
 import time
+import urllib.request
 
 import pytest
 
 from tests.harness.command import ERROR, OK, environment, moldau
 from tests.harness.nodes import Moldau, healthy
 from tests.harness.paths import BINARY
-from tests.harness.ports import free_port
+from tests.harness.ports import free_port, http_port
 from tests.harness.waiting import wait_until
 
 DAY_MS = 86_400_000
@@ -20,6 +21,7 @@ DAY_MS = 86_400_000
 def nodes(tmp_path):
     with Moldau(BINARY, tmp_path / "nodes", free_port(3), env=environment()) as nodes:
         nodes.make("log.retention.check.interval.ms=100\nbroker.session.timeout.ms=15000\n")
+        nodes.add_properties(1, f"http.listener=127.0.0.1:{http_port(nodes.first_port + 1)}\n")
         yield nodes
 
 
@@ -41,6 +43,12 @@ def count(nodes, topic):
     return len(run(nodes, "consume", topic, "-e").out.splitlines())
 
 
+def console_problems(nodes):
+    url = f"http://127.0.0.1:{http_port(nodes.first_port + 1)}/console/api/overview"
+    with urllib.request.urlopen(url, timeout=60) as response:
+        return " ".join(f"{problem['what']} {problem['to_do']}" for problem in json.load(response)["problems"])
+
+
 def wait_for_retention(nodes):
     produce_old_records(nodes, "expiring", 2, "-c", "retention.ms=1d")
     wait_until(lambda: count(nodes, "expiring") == 0, "retention has run on every node")
@@ -56,6 +64,7 @@ def test_retention_falls_only_once_every_file_says_so(nodes):
     status = run(nodes, "cluster", "status", "-o", "json")
     warning, = status.json["config_warnings"]
     assert "nodes 1,2: log.retention.ms=604800000 (the default) does not apply" in warning and warning in status.err
+    assert warning.removeprefix("nodes") in console_problems(nodes)
 
     nodes.stop_one(0)
     nodes.add_properties(0, "log.retention.hours=168\n")
@@ -77,6 +86,7 @@ def test_a_blank_node_whose_clock_is_ahead_expires_nothing_early(nodes, tmp_path
     assert count(nodes, "kept") == 3
     wait_until(lambda: "the clock of node 0 is 259" in moldau("cluster", "status", "-b", nodes.addresses()).err,
                "the status names the node")
+    assert "The clock of node 0 is 259" in console_problems(nodes)
 
 
 def test_unregistering_a_broker_keeps_the_replication_factor(nodes):
