@@ -57,6 +57,11 @@ base::Status check_error(kafka::ErrorCode code, const std::string& what) {
     return code == kafka::ErrorCode::none ? base::ok() : failure(code, std::nullopt, what);
 }
 
+base::Status check_access(kafka::ErrorCode code, const std::string& what, const char* right) {
+    if (!lacks_right(code)) return check_error(code, what);
+    return failure(code, std::string(right) + " is required", what);
+}
+
 base::Result<std::unique_ptr<Connection>> Connection::open(const Endpoint& to, const Access& access,
                                                            Deadline deadline) {
     ASSIGN_OR_RETURN(auto loop, create_event_loop());
@@ -193,7 +198,8 @@ base::Result<kafka::MetadataResponse::MetadataResponseTopic> KafkaClient::topic(
                                    "'\nTo see all: moldau topic list. To make it: moldau topic "
                                    "create " +
                                    name);
-        RETURN_IF_ERROR(check_error(topic.error_code, "topic '" + name + "'"));
+        RETURN_IF_ERROR(
+            check_access(topic.error_code, "topic '" + name + "'", "DESCRIBE on this TOPIC"));
         std::sort(
             topic.partitions.begin(), topic.partitions.end(),
             [](const auto& a, const auto& b) { return a.partition_index < b.partition_index; });

@@ -30,7 +30,10 @@ base::Status failure(kafka::ErrorCode code, const std::optional<std::string>& me
                      const std::string& what);
 /// failure(), or OK if there is no error.
 base::Status check_error(kafka::ErrorCode code, const std::string& what);
-/// The same for a response, or a part of one, that has an error message.
+/// The same for a response without an error message. A denial names `right`, such as "DESCRIBE on
+/// this TOPIC".
+base::Status check_access(kafka::ErrorCode code, const std::string& what, const char* right);
+/// check_error() for a response, or a part of one, that has an error message.
 template <class Response>
 base::Status check_error(const Response& response, const std::string& what) {
     if (response.error_code == kafka::ErrorCode::none) return base::ok();

@@ -98,7 +98,7 @@ base::Result<TopicOffsets> fetch_commits(KafkaClient& client, const std::string&
     ASSIGN_OR_RETURN(const auto response, client.call<kafka::OffsetFetchResponse>(
                                               client.coordinator(group), request, one_group));
     const std::string context = "can't read the committed offsets of group '" + group + "'";
-    RETURN_IF_ERROR(check_error(response.error_code, context));
+    RETURN_IF_ERROR(check_access(response.error_code, context, "DESCRIBE on this GROUP"));
     TopicOffsets out;
     for (const auto& topic : response.topics)
         for (const auto& p : topic.partitions) {

@@ -4,6 +4,7 @@
 
 #include "cli/cluster/transactions.h"
 #include "kafka/messages/describe_producers.h"
+#include "kafka/messages/describe_transactions.h"
 #include "kafka/messages/list_transactions.h"
 #include "kafka_client/fake_broker.h"
 
@@ -21,6 +22,11 @@ class HangingTest : public testing::Test {
             return FakeBroker::respond(request, kafka::ListTransactionsResponse{});
         if (request.api->key == ApiKey::metadata)
             return FakeBroker::respond(request, metadata(request));
+        if (request.api->key == ApiKey::describe_transactions) {
+            kafka::DescribeTransactionsResponse described;
+            described.transaction_states.emplace_back().error_code = id_error_;
+            return FakeBroker::respond(request, described);
+        }
         kafka::DescribeProducersResponse out;
         auto& partition = out.topics.emplace_back().partitions.emplace_back();
         out.topics.back().name = "orders";
@@ -48,7 +54,9 @@ class HangingTest : public testing::Test {
     }
 
     kafka::ErrorCode coordinator_error_ = kafka::ErrorCode::none;
-    FakeBroker broker_{{ApiKey::metadata, ApiKey::describe_producers, ApiKey::list_transactions},
+    kafka::ErrorCode id_error_ = kafka::ErrorCode::transactional_id_not_found;
+    FakeBroker broker_{{ApiKey::metadata, ApiKey::describe_producers, ApiKey::list_transactions,
+                        ApiKey::describe_transactions},
                        [this](const kafka::Request& request) { return handle(request); }};
 };
 
@@ -65,6 +73,11 @@ TEST_F(HangingTest, FailsIfTheCoordinatorsAreNotVisible) {
     coordinator_error_ = kafka::ErrorCode::topic_authorization_failed;
     const auto hanging = find();
     EXPECT_THAT(base::message(hanging.status()), testing::HasSubstr("TOPIC_AUTHORIZATION_FAILED"));
+}
+
+TEST_F(HangingTest, FailsIfTransactionalIdsMayBeHidden) {
+    id_error_ = kafka::ErrorCode::transactional_id_authorization_failed;
+    EXPECT_THAT(base::message(find().status()), testing::HasSubstr("every TRANSACTIONAL_ID"));
 }
 
 }  // namespace

@@ -32,7 +32,8 @@ base::Result<Json> describe_log_dirs(KafkaClient& client, int32_t broker) {
     const kafka::DescribeLogDirsRequest request{.topics = std::nullopt};
     ASSIGN_OR_RETURN(const auto response,
                      connection->call<kafka::DescribeLogDirsResponse>(request, soon));
-    RETURN_IF_ERROR(check_error(response.error_code, "broker " + std::to_string(broker)));
+    RETURN_IF_ERROR(check_access(response.error_code, "broker " + std::to_string(broker),
+                                 "DESCRIBE on this CLUSTER"));
     auto out = Json::array();
     for (const auto& directory : response.results) out.push_back(log_dir_json(directory));
     return out;

@@ -188,8 +188,9 @@ base::Result<std::vector<Topic>> existing_topics(KafkaClient& client,
             return topic.error_code == kafka::ErrorCode::unknown_topic_or_partition;
         });
         for (const Topic& topic : metadata.topics)
-            RETURN_IF_ERROR(
-                check_error(topic.error_code, "topic '" + topic.name.value_or("") + "'"));
+            RETURN_IF_ERROR(check_access(topic.error_code,
+                                         "topic '" + topic.name.value_or("") + "'",
+                                         "DESCRIBE on this TOPIC"));
         return std::move(metadata.topics);
     });
 }

@@ -1,9 +1,12 @@
 #include "cli/cluster/overview.h"
 
 #include <mutex>
+#include <set>
 
+#include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
 #include "kafka/messages/list_partition_reassignments.h"
+#include "security/rights/acls.h"
 
 namespace cli {
 
@@ -68,6 +71,36 @@ base::Result<ClusterOverview> cluster_overview(KafkaClient& client, bool must_be
 base::Result<kafka::MetadataResponse> complete_metadata(KafkaClient& client) {
     ASSIGN_OR_RETURN(auto overview, cluster_overview(client));
     return std::move(overview.metadata);
+}
+
+base::Result<TopicsByAccess> topics_by_access(KafkaClient& client, rights::Operation operation) {
+    // Read first, so that a topic that is created meanwhile does not count as denied.
+    ASSIGN_OR_RETURN(const auto overview, cluster_overview(client, false));
+    kafka::MetadataRequest request;
+    request.topics.reset();
+    request.allow_auto_topic_creation = false;
+    request.include_topic_authorized_operations = true;
+    ASSIGN_OR_RETURN(const auto visible, client.call<kafka::MetadataResponse>(request));
+    std::set<std::string> denied;
+    for (const auto& topic : overview.metadata.topics) denied.insert(topic.name.value_or(""));
+    TopicsByAccess out;
+    for (const auto& topic : visible.topics) {
+        const int32_t operations = topic.topic_authorized_operations;
+        const bool is_reported = operations != INT32_MIN;
+        if (is_reported && (operations & rights::bit(operation)) == 0) continue;
+        out.allowed.push_back(topic.name.value_or(""));
+        denied.erase(out.allowed.back());
+    }
+    out.denied.assign(denied.begin(), denied.end());
+    return out;
+}
+
+void warn_of_denied_topics(const std::string& subject, rights::Operation operation,
+                           const std::vector<std::string>& topics) {
+    constexpr size_t max_names = 10;
+    if (!topics.empty())
+        print_warning(subject + " leaves out the topics on which you lack " +
+                      std::string(rights::name(operation)) + ": " + abridged(topics, max_names));
 }
 
 }  // namespace cli

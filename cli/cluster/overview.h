@@ -4,6 +4,7 @@
 
 #include "cli/cluster/describe.h"
 #include "kafka/messages/metadata.h"
+#include "security/rights/acl.h"
 
 namespace cli {
 
@@ -26,5 +27,15 @@ struct ClusterOverview {
 base::Result<ClusterOverview> cluster_overview(KafkaClient&, bool must_be_complete = true);
 /// The metadata of a complete overview.
 base::Result<kafka::MetadataResponse> complete_metadata(KafkaClient&);
+
+struct TopicsByAccess {
+    std::vector<std::string> allowed = {};
+    std::vector<std::string> denied = {};
+};
+/// Divides all topics by whether the user has the right to them. Warns like cluster_overview().
+base::Result<TopicsByAccess> topics_by_access(KafkaClient&, rights::Operation);
+/// Warns that `subject` leaves these topics out for lack of that right, if there are any.
+void warn_of_denied_topics(const std::string& subject, rights::Operation,
+                           const std::vector<std::string>& topics);
 
 }  // namespace cli

@@ -124,7 +124,8 @@ base::Result<TopicLimits> topic_limits(KafkaClient& client, const std::string& n
         return base::internal("the broker did not answer for the topic '" + name + "'");
     const Topic& topic = metadata.topics.front();
     if (topic.error_code == kafka::ErrorCode::unknown_topic_or_partition) return TopicLimits{};
-    RETURN_IF_ERROR(check_error(topic.error_code, "topic '" + name + "'"));
+    RETURN_IF_ERROR(
+        check_access(topic.error_code, "topic '" + name + "'", "DESCRIBE on this TOPIC"));
     TopicLimits out{.partitions = static_cast<int32_t>(topic.partitions.size())};
     const int32_t operations = topic.topic_authorized_operations;
     if (operations == INT32_MIN) return out;  // the broker doesn't report them

@@ -7,6 +7,7 @@
 
 #include "kafka/messages/describe_producers.h"
 #include "metadata/internal_topics.h"
+#include "security/rights/acl.h"
 
 namespace cli {
 namespace {
@@ -34,6 +35,8 @@ base::Status describe_producers(KafkaClient& client, int32_t id,
             const TopicPartition partition{topic.name, p.partition_index};
             if (p.error_code != kafka::ErrorCode::none)
                 to.errors[partition] = kafka::name(p.error_code);
+            if (p.error_code == kafka::ErrorCode::topic_authorization_failed)
+                to.errors[partition] += ": READ on this TOPIC is required";
             for (const auto& producer : p.active_producers)
                 if (producer.current_txn_start_offset >= 0)
                     to.found.push_back({partition, producer.producer_id, producer.producer_epoch,
@@ -70,6 +73,21 @@ base::Result<Coordinators> coordinators_of(KafkaClient& client) {
     RETURN_IF_ERROR(topic.status());
     for (const auto& p : topic->partitions) out[p.partition_index] = {p.leader_id, p.leader_epoch};
     return out;
+}
+
+/// ListTransactions omits the ids that the user may not describe, whose transactions would then
+/// seem to hang.
+base::Status check_all_ids_visible(KafkaClient& client) {
+    const kafka::DescribeTransactionsRequest request{
+        .transactional_ids = {std::string(rights::kWildcard)}};
+    ASSIGN_OR_RETURN(const auto response, client.retry([&] {
+        return client.call<kafka::DescribeTransactionsResponse>(request);
+    }));
+    for (const DescribedTransaction& txn : response.transaction_states)
+        if (txn.error_code == kafka::ErrorCode::transactional_id_authorization_failed)
+            return check_access(txn.error_code, "can't tell whether a transaction hangs",
+                                "DESCRIBE on every TRANSACTIONAL_ID");
+    return base::ok();
 }
 
 /// Describes the transactions of the producers in `open`. During a leader change of
@@ -145,7 +163,8 @@ base::Result<DescribedTransaction> describe_transaction(KafkaClient& client,
         if (found.error_code == kafka::ErrorCode::transactional_id_not_found)
             return base::not_found("there is no transactional id '" + id +
                                    "'\nTo see all: moldau transaction list");
-        RETURN_IF_ERROR(check_error(found.error_code, "transactional id '" + id + "'"));
+        RETURN_IF_ERROR(check_access(found.error_code, "transactional id '" + id + "'",
+                                     "DESCRIBE on this TRANSACTIONAL_ID"));
         return std::move(found);
     });
 }
@@ -230,6 +249,7 @@ base::Result<HangingTransactions> find_hanging(KafkaClient& client,
     ASSIGN_OR_RETURN(auto open, open_transactions(client, partitions));
     ASSIGN_OR_RETURN(const auto tracked, query_coordinators(client, open.found));
     const auto suspected = hanging(open.found, tracked.transactions);
+    if (!suspected.empty()) RETURN_IF_ERROR(check_all_ids_visible(client));
     // Some may have ended before their coordinators were queried.
     std::set<TopicPartition> suspect_partitions;
     for (const OpenTransaction& txn : suspected) suspect_partitions.insert(txn.partition);

@@ -100,9 +100,9 @@ struct BrokerDescribe {
             }
             return found;
         }));
-        ASSIGN_OR_RETURN(const auto metadata,
-                         client.retry([&] { return client.metadata(std::nullopt); }));
         const int32_t controller = active_controller(client);
+        ASSIGN_OR_RETURN(const auto metadata,
+                         client.retry([&] { return partitions(client, controller); }));
         const auto balance = controller < 0 ? BalanceStatus{} : balance_status_or_empty(client);
         Json json = json_of(broker, controller, balance);
         const Share share = share_of(id, metadata);
@@ -119,6 +119,16 @@ struct BrokerDescribe {
         if (common.format == Format::json) print_json(json);
         else print(json, broker, configs);
         return base::ok();
+    }
+
+    static base::Result<kafka::MetadataResponse> partitions(KafkaClient& client,
+                                                            int32_t controller) {
+        if (controller >= 0) return complete_metadata(client);
+        ASSIGN_OR_RETURN(auto visible, client.metadata(std::nullopt));
+        print_note(
+            "without an active controller and DESCRIBE on the cluster, only the topics that you "
+            "may describe are counted");
+        return visible;
     }
 
     base::Result<std::vector<Config>> configs(KafkaClient& client) const {

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/cluster/look.h"
+#include "cli/cluster/overview.h"
 #include "cli/commands/link.h"
 #include "cli/links/link_view.h"
 #include "cli/links/reversal_plan.h"
@@ -230,7 +231,7 @@ struct LinkReverse : LinkCommand {
     static base::Status warn_of_other_topics(KafkaClient& here,
                                              const config::LinkSettings& settings,
                                              const std::set<std::string>& reversed) {
-        ASSIGN_OR_RETURN(const auto all, here.retry([&] { return here.metadata(std::nullopt); }));
+        ASSIGN_OR_RETURN(const auto all, here.retry([&] { return complete_metadata(here); }));
         const auto copies = read_only_copies(here);
         std::vector<std::string> others;
         for (const Topic& topic : all.topics) {

@@ -40,6 +40,8 @@ base::Status TopicTrim::run() const {
     print(listing, failed);
     if (failed.empty()) return base::ok();
     const std::string text = "can't trim " + errors_text(failed);
+    if (failed.begin()->second == kafka::name(kafka::ErrorCode::topic_authorization_failed))
+        return base::precondition(text + "\nDELETE on this TOPIC is required.");
     if (failed.begin()->second != kafka::name(kafka::ErrorCode::policy_violation))
         return base::precondition(text);
     const auto copies = read_only_copies(client);

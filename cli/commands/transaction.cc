@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 
+#include "cli/cluster/overview.h"
 #include "cli/cluster/transactions.h"
 #include "cli/links/link_requests.h"
 #include "cli/partitions/moves.h"
@@ -109,7 +110,11 @@ struct TransactionList {
             add(topic);
         }
         if (!topics.empty()) return out;
-        ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+        ASSIGN_OR_RETURN(const auto access, client.retry([&] {
+            return topics_by_access(client, rights::Operation::describe);
+        }));
+        warn_of_denied_topics("the search", rights::Operation::describe, access.denied);
+        ASSIGN_OR_RETURN(const auto metadata, client.metadata(access.allowed));
         for (const auto& topic : metadata.topics) add(topic);
         return out;
     }
@@ -234,7 +239,8 @@ struct TransactionAbort {
         ASSIGN_OR_RETURN(const auto response,
                          client.call<kafka::InitProducerIdResponse>(
                              client.coordinator(id, Coordinated::transactional_id), request));
-        return check_error(response.error_code, "can't abort the transaction of '" + id + "'");
+        return check_access(response.error_code, "can't abort the transaction of '" + id + "'",
+                            "WRITE on this TRANSACTIONAL_ID");
     }
 
     /// The outcome is already decided. Returns kAborted if the transaction may complete shortly.
@@ -297,7 +303,7 @@ struct TransactionAbort {
         for (const auto& producer_result : response.markers)
             for (const auto& topic_result : producer_result.topics)
                 for (const auto& p : topic_result.partitions)
-                    RETURN_IF_ERROR(check_error(p.error_code, context));
+                    RETURN_IF_ERROR(check_access(p.error_code, context, "ALTER on this CLUSTER"));
         return base::ok();
     }
 };

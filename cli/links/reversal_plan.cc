@@ -98,7 +98,8 @@ base::Result<std::vector<ReversalLogDir>> describe_replicas(KafkaClient& client,
         if (!connection.ok()) continue;
         const auto response = (*connection)->call<kafka::DescribeLogDirsResponse>(request, soon);
         if (!response.ok()) continue;
-        RETURN_IF_ERROR(check_error(response->error_code, "can't describe the log directories"));
+        RETURN_IF_ERROR(check_access(response->error_code, "can't describe the log directories",
+                                     "DESCRIBE on this CLUSTER"));
         for (const auto& dir : response->results)
             if (dir.reversal.free_bytes >= 0)
                 dirs.push_back({broker.node_id, dir.log_dir, dir.reversal});

@@ -4,6 +4,7 @@
 
 #include "absl/strings/numbers.h"
 #include "cli/cluster/acls.h"
+#include "cli/cluster/overview.h"
 #include "cli/cluster/users.h"
 #include "cli/links/log_cursor.h"
 #include "cli/partitions/disks.h"
@@ -215,7 +216,7 @@ base::Result<SourceSurvey> survey_source(KafkaClient& source, const config::Link
 
 base::Result<TargetSurvey> survey_target(KafkaClient& client) {
     RETURN_IF_ERROR(list_links(client).status());  // fails unless this cluster can have links
-    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+    ASSIGN_OR_RETURN(const auto metadata, complete_metadata(client));
     TargetSurvey out{.cluster_id = metadata.cluster_id.value_or(""),
                      .brokers = std::ssize(metadata.brokers)};
     for (const Topic& topic : metadata.topics) out.topics.insert(topic.name.value_or(""));

@@ -10,7 +10,8 @@ base::Result<std::vector<ElectedPartition>> elect_leaders(KafkaClient& client,
     request.topic_partitions = scope;
     request.timeout_ms = client.request_timeout_ms();
     ASSIGN_OR_RETURN(const auto response, client.call<kafka::ElectLeadersResponse>(request));
-    RETURN_IF_ERROR(check_error(response.error_code, "can't elect leaders"));
+    RETURN_IF_ERROR(
+        check_access(response.error_code, "can't elect leaders", "ALTER on this CLUSTER"));
     std::vector<ElectedPartition> out;
     for (const auto& t : response.replica_election_results)
         for (const auto& p : t.partition_result) {

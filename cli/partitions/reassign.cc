@@ -207,9 +207,13 @@ base::Result<std::vector<Alteration>> set_throttle(KafkaClient& client, const Mo
 
 base::Result<std::vector<std::string>> clear_throttles(KafkaClient& client,
                                                        const std::vector<Alteration>& set) {
-    std::vector<std::string> topics, out;
-    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
-    for (const auto& t : metadata.topics) topics.push_back(t.name.value_or(""));
+    std::vector<std::string> out;
+    ASSIGN_OR_RETURN(const auto access, topics_by_access(client, rights::Operation::alter_configs));
+    const std::vector<std::string>& topics = access.allowed;
+    // With `set`, the caller knows which topics it has throttled.
+    if (set.empty())
+        warn_of_denied_topics("clearing the throttle", rights::Operation::alter_configs,
+                              access.denied);
     ASSIGN_OR_RETURN(const auto cluster, describe_cluster(client));
     std::vector<Alteration> changes;
     const auto clear = [&](ConfigOf what, const std::string& owner) {
