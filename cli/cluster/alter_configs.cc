@@ -76,8 +76,9 @@ base::Result<std::optional<ConfigRejection>> request_config_change(
 }
 
 base::Status alter_configs(KafkaClient& client, const std::vector<Alteration>& alterations,
-                           const std::string& failed) {
-    ASSIGN_OR_RETURN(const auto rejection, request_config_change(client, alterations));
+                           const std::string& failed, bool validate_only) {
+    ASSIGN_OR_RETURN(const auto rejection,
+                     request_config_change(client, alterations, validate_only));
     if (!rejection) return base::ok();
     return failure(rejection->code, rejection->message, failed + " of " + rejection->owner);
 }

@@ -36,6 +36,7 @@ base::Result<std::optional<ConfigRejection>> request_config_change(KafkaClient&,
 
 /// Changes options while the brokers run, each owner's all or none. `failed` begins the message:
 /// "can't throttle replicas".
-base::Status alter_configs(KafkaClient&, const std::vector<Alteration>&, const std::string& failed);
+base::Status alter_configs(KafkaClient&, const std::vector<Alteration>&, const std::string& failed,
+                           bool validate_only = false);
 
 }  // namespace cli

@@ -50,8 +50,9 @@ std::string owner_text(ConfigOf what, const std::string& owner) {
 
 base::Result<std::vector<Config>> describe_configs(
     Connection& connection, ConfigOf what, const std::vector<std::string>& owners,
-    const std::optional<std::vector<std::string>>& names, Deadline deadline) {
+    const std::optional<std::vector<std::string>>& names, Deadline deadline, bool with_synonyms) {
     kafka::DescribeConfigsRequest request;
+    request.include_synonyms = with_synonyms;
     for (const std::string& owner : owners) {
         auto& resource = request.resources.emplace_back();
         resource.resource_type = static_cast<int8_t>(what);
@@ -66,10 +67,14 @@ base::Result<std::vector<Config>> describe_configs(
             return failure(
                 result.error_code, result.error_message,
                 "can't read the configuration of " + owner_text(what, result.resource_name));
-        for (const auto& c : result.configs)
+        for (const auto& c : result.configs) {
             out.push_back({result.resource_name, c.name,
                            c.is_sensitive ? "(hidden)" : c.value.value_or(""),
                            source_text(c.config_source), c.config_source == default_source});
+            for (const auto& s : c.synonyms)
+                out.back().synonyms.push_back(
+                    {s.name, s.value, static_cast<config::ConfigSource>(s.source)});
+        }
     }
     return out;
 }

@@ -7,6 +7,7 @@
 
 #include "base/status.h"
 #include "cli/client/kafka_client.h"
+#include "config/view.h"
 #include "kafka/messages/describe_cluster.h"
 
 namespace cli {
@@ -26,11 +27,13 @@ struct Config {
     std::string value;
     std::string source;  // "topic", "broker, file", "default", …
     bool is_default = false;
+    std::vector<config::ConfigEntry::Synonym> synonyms = {};  // by precedence, if requested
 };
 /// Of each owner; `names`: only these options.
 base::Result<std::vector<Config>> describe_configs(
     Connection& connection, ConfigOf what, const std::vector<std::string>& owners,
-    const std::optional<std::vector<std::string>>& names, Deadline deadline);
+    const std::optional<std::vector<std::string>>& names, Deadline deadline,
+    bool with_synonyms = false);
 
 /// min.insync.replicas by topic, which may be more than a topic has replicas.
 using MinIsr = std::map<std::string, int64_t>;

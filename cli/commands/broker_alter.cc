@@ -14,6 +14,7 @@ struct BrokerAlter {
     Common common;
     std::optional<int32_t> id;
     bool all = false;
+    bool dry_run = false;
     ConfigChanges changes;
 
     base::Status run() const {
@@ -26,7 +27,9 @@ struct BrokerAlter {
                 "moldau broker describe ID --all");
         ASSIGN_OR_RETURN(const auto pairs, parse_config_pairs(changes.set));
         ASSIGN_OR_RETURN(KafkaClient client, connect());
-        RETURN_IF_ERROR(changes.apply(client, ConfigOf::broker, id ? std::to_string(*id) : ""));
+        const std::string owner = id ? std::to_string(*id) : "";
+        if (dry_run) return changes.preview(client, common.format, ConfigOf::broker, owner);
+        RETURN_IF_ERROR(changes.apply_and_report(client, common, ConfigOf::broker, owner));
         if (common.format == Format::json) print_json({{"altered", id ? Json(*id) : Json("all")}});
         else if (id) std::printf("altered broker %d\n", *id);
         else std::puts("altered the default of all brokers");
@@ -61,6 +64,8 @@ void add_broker_alter(CLI::App& broker, Chosen& chosen) {
     command->add_flag("--all", alter->all,
                       "Change the default of all brokers; a value set for one broker overrides it");
     alter->changes.add_options(*command);
+    command->add_flag("--dry-run", alter->dry_run,
+                      "Only check the change, and show how many messages it would remove");
 }
 
 }  // namespace cli

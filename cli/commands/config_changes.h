@@ -17,6 +17,15 @@ struct ConfigChanges {
     bool empty() const { return set.empty() && unset.empty(); }
     /// Applies all changes or none, with retries.
     base::Status apply(KafkaClient&, ConfigOf what, const std::string& owner) const;
+    /// apply(), and a warning if a stricter retention or cleanup.policy removes records. A failed
+    /// estimate does not prevent the change.
+    base::Status apply_and_report(KafkaClient&, const Common&, ConfigOf what,
+                                  const std::string& owner) const;
+    /// For --dry-run: validates the changes, and prints which records they would remove.
+    base::Status preview(KafkaClient&, Format, ConfigOf what, const std::string& owner) const;
+
+  private:
+    base::Result<Alteration> alteration(ConfigOf what, const std::string& owner) const;
 };
 
 /// Prints a note if the option is accepted only for compatibility with Kafka. It may be null.

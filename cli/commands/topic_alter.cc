@@ -20,6 +20,7 @@ struct TopicAlter {
     size_t replication_factor = 0;
     ConfigChanges changes;
     Pace pace;
+    bool dry_run = false;
 
     base::Status run() const {
         if (partitions == 0 && replication_factor == 0 && changes.empty())
@@ -30,9 +31,10 @@ struct TopicAlter {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         // Checked first: configs can be set for names that no topic has yet.
         RETURN_IF_ERROR(client.topic(name).status());
+        if (dry_run) return changes.preview(client, common.format, ConfigOf::topic, name);
         // Planned first, so that an impossible replication factor changes nothing.
         ASSIGN_OR_RETURN(Moves moves, client.retry([&] { return plan(client, 1); }));
-        RETURN_IF_ERROR(changes.apply(client, ConfigOf::topic, name));
+        RETURN_IF_ERROR(changes.apply_and_report(client, common, ConfigOf::topic, name));
         if (partitions > 0) {
             RETURN_IF_ERROR(client.retry([&] { return grow(client); }));
             ASSIGN_OR_RETURN(moves, client.retry([&] { return plan(client, partitions); }));
@@ -108,6 +110,10 @@ void add_topic_alter(CLI::App& topic, Chosen& chosen) {
     add_pace_options(*command, alter->pace);
     for (const char* option : {"--throttle", "--wait", "--within"})
         command->get_option(option)->needs(factor);
+    command
+        ->add_flag("--dry-run", alter->dry_run,
+                   "Only check --set and --delete, and show how many messages they would remove")
+        ->excludes("--partitions", factor);
 }
 
 }  // namespace cli
