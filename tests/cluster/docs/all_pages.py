@@ -4,6 +4,7 @@ import shlex
 
 import pytest
 
+from tests.cluster.docs.least_privilege import RIGHTS, as_operator, one_cluster, primary_and_standby
 from tests.cluster.docs.pages import ORDERS, cluster, given, run, steps_of, waiting_for
 from tests.harness.apache_kafka import install_kafka
 from tests.harness.paths import ROOT
@@ -38,6 +39,17 @@ PAGES = {
     "runbooks/undelete": cluster("--set deleted.topic.min.free.percent=0"),
     "runbooks/upgrade": [*cluster(), *given("ln -s build/release new")],
 }
+# The same on secured clusters, beside a topic that the operator can't see.
+OPERATED = {
+    "runbooks/compaction": one_cluster("runbooks/compaction"),
+    "runbooks/debugging": one_cluster("runbooks/debugging"),
+    "runbooks/disaster": primary_and_standby("runbooks/disaster"),
+    "runbooks/disks": one_cluster("runbooks/disks"),
+    "runbooks/partitions": one_cluster("runbooks/partitions", "--brokers 5", "--set balancer.enable=false"),
+    "runbooks/restart": one_cluster("runbooks/restart"),
+    "runbooks/scaling": one_cluster("runbooks/scaling", "--set balancer.settle.ms=1000"),
+    "runbooks/upgrade": [*one_cluster("runbooks/upgrade"), *given("ln -s build/release new")],
+}
 # For each example, a command that succeeds once the example has worked.
 RESULTS = {
     "analytics": "sqlite3 views.db 'SELECT page FROM counts' | grep /home",
@@ -66,6 +78,12 @@ PROGRAM"""
 @pytest.mark.parametrize("page", PAGES)
 def test_page(tmp_path, page):
     run([*PAGES[page], *steps_of(f"docs/{page}.md")], tmp_path)
+
+
+@pytest.mark.parametrize("page", OPERATED)
+def test_runbook_with_least_privilege(tmp_path, page):
+    assert sorted(OPERATED) == sorted(RIGHTS)
+    run([*OPERATED[page], *as_operator(steps_of(f"docs/{page}.md"))], tmp_path)
 
 
 def test_moving_from_kafka(tmp_path):
