@@ -12,9 +12,10 @@ ErrorCode code_of(absl::StatusCode code) {
     switch (code) {
         case absl::StatusCode::kUnavailable:
         case absl::StatusCode::kDeadlineExceeded:
-            return ErrorCode::not_controller;
+        // A node of another cluster has the address. Raft has named the controller, so that one is
+        // of our cluster, and has yet to record its new address.
         case absl::StatusCode::kFailedPrecondition:
-            return ErrorCode::inconsistent_cluster_id;
+            return ErrorCode::not_controller;
         case absl::StatusCode::kInvalidArgument:
             return ErrorCode::invalid_request;
         case absl::StatusCode::kResourceExhausted:

@@ -35,7 +35,7 @@ TEST(CallOutcome, WhatComesOfTheWayThere) {
     };
     EXPECT_EQ(code(base::unavailable("gone")), ErrorCode::not_controller);
     EXPECT_EQ(code(absl::DeadlineExceededError("late")), ErrorCode::not_controller);
-    EXPECT_EQ(code(base::precondition("not ours")), ErrorCode::inconsistent_cluster_id);
+    EXPECT_EQ(code(base::precondition("not ours")), ErrorCode::not_controller);
     EXPECT_EQ(code(base::invalid("what?")), ErrorCode::invalid_request);
     EXPECT_EQ(code(base::exhausted("too large")), ErrorCode::policy_violation);
     EXPECT_EQ(code(base::internal("what?")), ErrorCode::unknown_server_error);

@@ -124,7 +124,9 @@ class Forming {
         if (!mine.empty() && mine != cluster_id)
             return base::precondition(
                 "controller " + std::to_string(other) + " belongs to cluster " + cluster_id +
-                ", but this node's directories or its " + "configuration say " + mine);
+                ", but this node's directories or its configuration say " + mine +
+                "\nStop the node that has its address, or correct controller.quorum.voters, "
+                "cluster.id or log.dirs.");
         spdlog::info("[node {}] joining cluster {}", self_.id, cluster_id);
         return take(cluster_id, {});
     }

@@ -113,6 +113,16 @@ def test_clusters_that_start_at_once_get_different_ports(project):
     assert len(set(taken)) == 12 and not any(map(is_free, taken))
 
 
+def test_a_cluster_moves_away_from_ports_that_another_has_taken(project):
+    first, second = project("first"), project("second")
+    before = first.start()
+    first("local stop")
+    second(f"local start --detach --port {ports(before)[0]}")
+    assert not set(ports(first.start())) & set(ports(before))
+    first("topic create mine")
+    assert second("topic list -o json").json == []
+
+
 def test_faults_are_in_effect_on_return_and_commands_find_the_live_brokers(project):
     run = project()
     started = run.start()
