@@ -44,6 +44,7 @@ struct Consume {
 
   private:
     base::Status read_shared(const std::string& name);
+    void warn_of_empty_format(const std::string& consequence) const;
     /// Leaves the partitions empty.
     base::Result<ReadRange> parse_range() const;
     base::Status filter_by_timestamp(ReadRange& range);
@@ -130,6 +131,12 @@ base::Status Consume::read(rd_kafka_t* consumer, const ReadRange& range, RecordP
     return consume_records(*source, printer, signals, limits);
 }
 
+/// kcat and rpk accept an empty format too, but it may come from an unset shell variable.
+void Consume::warn_of_empty_format(const std::string& consequence) const {
+    if (format.empty() && common.format != Format::json)
+        print_warning("--format is empty, so messages are not printed, but " + consequence);
+}
+
 base::Status Consume::read_shared(const std::string& name) {
     if (name.empty()) return base::invalid("--share needs the name of a group");
     for (const auto& [key, value] : common.properties)
@@ -150,6 +157,7 @@ base::Status Consume::read_shared(const std::string& name) {
     if (acknowledgement == "release") options.outcome = Acknowledgement::release;
     if (acknowledgement == "reject") options.outcome = Acknowledgement::reject;
     ASSIGN_OR_RETURN(auto decoder, make_decoder());
+    warn_of_empty_format("they are still acknowledged");
     ignore_closed_pipes();
     Signals signals;
     RecordPrinter printer(std::move(compiled), common.format, format, std::move(decoder));
@@ -165,6 +173,7 @@ base::Status Consume::run() {
     ASSIGN_OR_RETURN(RecordFilter compiled, RecordFilter::compile(filter));
     ASSIGN_OR_RETURN(range.partitions, find_partitions());
     ASSIGN_OR_RETURN(auto decoder, make_decoder());
+    if (!group.empty()) warn_of_empty_format("the group's offsets are still committed");
     ignore_closed_pipes();  // `| head` must not keep it from leaving its group
     Signals signals;        // before librdkafka starts its threads
     ASSIGN_OR_RETURN(const RdKafka consumer, make_consumer(range));

@@ -141,6 +141,11 @@ def test_a_missing_dead_letter_topic_is_pointed_out(groups):
     assert groups(*configure).err == ""
 
 
+def test_an_empty_format_warns_that_messages_are_accepted(groups):
+    queue(groups, "unseen", 1)
+    assert "still acknowledged" in groups("consume", "unseen", "--share", "unseen", "-n", 1, "-f", "").err
+
+
 def test_messages_that_could_not_be_printed_are_not_accepted(groups):
     queue(groups, "unread", 2)
     with open("/dev/full", "wb") as full:

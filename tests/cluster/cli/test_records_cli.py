@@ -227,6 +227,14 @@ def test_a_closed_pipe_ends_a_member_cleanly(running, count):
     assert "members 0" in described.out or "no group" in described.err, described
 
 
+def test_an_empty_format_commits_with_a_warning(running):
+    running.produce("unseen", ["a", "b"])
+    assert running("consume", "unseen", "-e", "-f", "").err == ""
+    skipped = running("consume", "unseen", "-e", "-f", "", "-g", "skipper")
+    assert skipped.out == "" and "--format is empty" in skipped.err
+    assert commits(running, "skipper") == {("unseen", 0): 2}
+
+
 def test_seek_in_all_topics_and_beyond_the_end(running):
     for topic in ("left", "right"):
         running.produce(topic, list("abcde"))
