@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cstdio>
 #include <deque>
 #include <fstream>
@@ -71,9 +72,19 @@ struct LocalLogs {
         print_new_lines(logs, tail);
         if (!follow) return base::ok();
         Signals signals;
-        while (std::fflush(stdout) == 0 && !signals.wait(std::chrono::milliseconds(100)))
+        while (std::fflush(stdout) == 0 && !signals.wait(std::chrono::milliseconds(100))) {
+            if (ids.empty()) add_new_brokers(logs);
             print_new_lines(logs, std::nullopt);
+        }
         return base::ok();
+    }
+
+    void add_new_brokers(std::vector<BrokerLogReader>& logs) const {
+        const auto folders = local::find_brokers(directory.absolute());
+        if (!folders.ok()) return;
+        for (const local::BrokerFolder& folder : *folders)
+            if (std::ranges::find(logs, folder.id(), &BrokerLogReader::id) == logs.end())
+                logs.emplace_back(folder);
     }
 
     void print_new_lines(std::vector<BrokerLogReader>& logs, std::optional<int32_t> max) const {

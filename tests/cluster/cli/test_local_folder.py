@@ -3,6 +3,7 @@
 import concurrent.futures
 import json
 import re
+import select
 import shlex
 import shutil
 import signal
@@ -14,6 +15,7 @@ import pytest
 from tests.harness.command import ERROR, OK, USAGE, environment, moldau
 from tests.harness.paths import BINARY
 from tests.harness.ports import is_free
+from tests.harness.waiting import TIMEOUT_SECONDS
 
 # Releases 0.1.0 to 0.3.0 wrote these settings for a single broker.
 RELEASED_PROPERTIES = """process.roles=broker,controller
@@ -214,3 +216,20 @@ def test_logs(project):
         finally:
             following.send_signal(signal.SIGTERM)
     assert following.returncode == OK
+
+
+def test_logs_follow_a_broker_that_is_added(project):
+    run = project()
+
+    def add(broker):
+        (run.folder / f"broker-{broker}").mkdir(parents=True)
+        (run.folder / f"broker-{broker}/broker.log").write_text("started\n")
+    add(0)
+    with subprocess.Popen([BINARY, "local", "logs", "-f"], cwd=run.path, stdout=subprocess.PIPE) as following:
+        try:
+            assert following.stdout.readline() == b"broker-0 | started\n"
+            add(1)
+            assert select.select([following.stdout], [], [], TIMEOUT_SECONDS)[0]
+            assert following.stdout.readline() == b"broker-1 | started\n"
+        finally:
+            following.terminate()
