@@ -73,7 +73,7 @@ moldau_library(cli
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc partitions/reassign.cc
         partitions/set_aside_records.cc
         terminal/command.cc terminal/exhaustion.cc terminal/password.cc terminal/progress.cc terminal/prompt.cc
-        terminal/secret_arguments.cc terminal/signals.cc
+        terminal/option_units.cc terminal/secret_arguments.cc terminal/signals.cc
     APART ${help_texts}
     DEPS
         cli_schemas cli_survey config metadata replication broker controller_rpc absl::strings absl::status absl::time

@@ -6,6 +6,7 @@
 #include "base/text_file.h"
 #include "cli/client/access.h"
 #include "cli/node/image_sources.h"
+#include "cli/terminal/option_units.h"
 #include "config/broker_options.h"
 #include "config/environment.h"
 #include "io/host.h"
@@ -69,7 +70,8 @@ base::Result<std::pair<std::string, std::string>> parse_set_argument(const std::
     if (equals == std::string::npos || equals == 0)
         return base::invalid("--set " + argument.substr(0, argument.find_first_of("=: ")) +
                              ": it must be KEY=VALUE");
-    return std::pair(argument.substr(0, equals), argument.substr(equals + 1));
+    const std::string key = argument.substr(0, equals);
+    return std::pair(key, without_unit(key, argument.substr(equals + 1)));
 }
 
 base::Result<config::ConfigSources> Configuration::sources() const {

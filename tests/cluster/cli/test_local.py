@@ -136,6 +136,13 @@ def test_options_of_a_start_hold_until_the_cluster_stops(cluster):
     assert partitions_of_a_new("next-start") == 1
 
 
+def test_options_take_units(cluster):
+    cluster.start("--set", "log.retention.ms=1d", "--set", "log.retention.bytes=1GiB")
+    cluster("topic", "create", "units")
+    config = cluster("topic", "describe", "units", "--all", "-o", "json").json[0]["config"]
+    assert (config["retention.ms"]["value"], config["retention.bytes"]["value"]) == ("86400000", str(1 << 30))
+
+
 def test_a_wrong_option_is_not_kept(cluster):
     cluster.start("--set", "num.partitons=3", code=USAGE)
     cluster.start()
