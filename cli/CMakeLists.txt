@@ -67,7 +67,7 @@ moldau_library(cli
         commands/link_reverse.cc links/reversal_plan.cc
         help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
         local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
-        local/discovery.cc local/port_claim.cc local/properties.cc commands/local_logs.cc
+        local/discovery.cc local/port_claim.cc local/properties.cc local/variables.cc commands/local_logs.cc
         node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc
         node/image_users.cc node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc partitions/reassign.cc

@@ -10,7 +10,9 @@
 #include "cli/local/port.h"
 #include "cli/local/port_claim.h"
 #include "cli/local/security.h"
+#include "cli/local/variables.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/prompt.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {
@@ -57,6 +59,7 @@ struct BringUp {
         }
         std::ranges::sort(all, {}, [](const Member& m) { return m.folder.id(); });
         RETURN_IF_ERROR(local::can_start({member}));
+        local::note_ignored_variables(member.folder);
         ASSIGN_OR_RETURN(const local::Started started,
                          local::start_broker(member, local::voters(all), false));
         const size_t majority = controllers / 2 + 1;
@@ -65,6 +68,8 @@ struct BringUp {
                 directory, common.format,
                 fmt::format("broker {} started (process {}); it serves once {} of the {} run",
                             member.folder.id(), started.process.pid, majority, controllers));
+        if (const std::string faults = local::faults_affecting(member.folder); !faults.empty())
+            print_note(fmt::format("broker {} may fail to join: {}", member.folder.id(), faults));
         base::Function<bool()> never = [] { return false; };
         RETURN_IF_ERROR(
             local::wait_until_ready({started}, {member.folder.id()}, common.deadline(), never));

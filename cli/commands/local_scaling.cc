@@ -10,6 +10,7 @@
 #include "cli/commands/options.h"
 #include "cli/local/cluster.h"
 #include "cli/local/properties.h"
+#include "cli/local/variables.h"
 #include "cli/terminal/prompt.h"
 
 namespace cli {
@@ -89,6 +90,7 @@ struct LocalAdd {
             added.push_back(std::move(member));
         }
         RETURN_IF_ERROR(local::can_start(added));
+        local::note_ignored_variables(added.front().folder);
         std::vector<local::Started> out;
         for (const local::Member& member : added) {
             ASSIGN_OR_RETURN(auto one, local::start_broker(member, local::voters(all), false));

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <cstdlib>
 #include <filesystem>
 #include <thread>
 
@@ -14,6 +13,9 @@
 #include "cli/local/port.h"
 #include "cli/local/properties.h"
 #include "cli/local/security.h"
+#include "cli/local/variables.h"
+#include "cli/node/configuration.h"
+#include "cli/terminal/output.h"
 
 namespace cli::local {
 namespace {
@@ -81,19 +83,10 @@ base::Status ended(const Started& started) {
     return refused ? base::invalid(what) : base::internal(what);
 }
 
-/// A variable that is meant for another broker would start this one without its data.
-base::Status check_data_not_overridden(const BrokerFolder& folder) {
-    std::error_code missing;
-    if (!std::filesystem::exists(folder.data_path() + "/meta.properties", missing))
-        return base::ok();
-    for (const char* variable : {"KAFKA_LOG_DIRS", "KAFKA_CFG_LOG_DIRS", "MOLDAU_LOG_DIRS"})
-        if (const char* dirs = std::getenv(variable);
-            dirs != nullptr &&
-            std::string_view(dirs).find(folder.data_path()) == std::string_view::npos)
-            return base::invalid(std::string(variable) + " would start " + name_of(folder) +
-                                 " without its data in " + folder.data_path() + "\nRun: unset " +
-                                 variable);
-    return base::ok();
+base::Status not_serving(const Started& started) {
+    const std::string faults = faults_affecting(started.member.folder);
+    return absl::DeadlineExceededError(name_of(started.member.folder) + " does not serve yet" +
+                                       (faults.empty() ? "" : ": " + faults) + end_of_log(started));
 }
 
 base::Status already_running(const BrokerFolder& folder, const Process& process) {
@@ -237,7 +230,6 @@ base::Status can_start(const std::vector<Member>& starting) {
                                         ", and the brokers of both copies would join each "
                                         "other\nStop that one first: moldau " +
                                         local_command("stop", *other));
-        RETURN_IF_ERROR(check_data_not_overridden(m.folder));
         RETURN_IF_ERROR(port_is_free(m.settings.port));
         if (m.settings.controller_port != 0)
             RETURN_IF_ERROR(port_is_free(m.settings.controller_port));
@@ -273,11 +265,30 @@ base::Result<Started> start_broker(const Member& member, const std::string& vote
     how.arguments.insert(how.arguments.end(), {"--set-from", overrides});
     how.log_path = folder.log_path();
     how.dies_with_parent = dies_with_parent;
+    how.unset = ignored_variables(folder, environment_variables());
     how.environment.insert(how.environment.end(), member.environment.begin(),
                            member.environment.end());
     ASSIGN_OR_RETURN(const Process process, launch(how));
     RETURN_IF_ERROR(folder.remember(member.settings, process));
     return Started{member, process, log_from};
+}
+
+std::string faults_affecting(const BrokerFolder& folder) {
+    const std::string& path = folder.cluster_path();
+    const auto remedy = [&](const std::string& verb) {
+        return " (to undo: moldau " + local_command(verb, path) + ")";
+    };
+    std::vector<int32_t> cut_from;
+    for (const Cut& cut : Faults(path).read())
+        if (cut.of(folder.id())) cut_from.push_back(cut.other(folder.id()));
+    std::vector<std::string> out;
+    if (!cut_from.empty())
+        out.push_back("it is cut off from broker " + joined(cut_from) + remedy("heal"));
+    for (const BrokerFolder& other : find_brokers(path).value_or(std::vector<BrokerFolder>()))
+        if (const auto process = other.process(); process && look(*process).value_or(Look{}).paused)
+            out.push_back(name_of(other) + " is paused" +
+                          remedy("resume " + std::to_string(other.id())));
+    return absl::StrJoin(out, "; ");
 }
 
 base::Status wait_until_ready(const std::vector<Started>& started,
@@ -295,9 +306,7 @@ base::Status wait_until_ready(const std::vector<Started>& started,
             ++ready;
             continue;
         }
-        if (std::chrono::steady_clock::now() > deadline)
-            return absl::DeadlineExceededError(name_of(started[ready].member.folder) +
-                                               " does not serve yet" + end_of_log(started[ready]));
+        if (std::chrono::steady_clock::now() > deadline) return not_serving(started[ready]);
         std::this_thread::sleep_for(pause);
     }
     return base::ok();

@@ -65,6 +65,10 @@ struct Started {
 base::Result<Started> start_broker(const Member& member, const std::string& voters,
                                    bool dies_with_parent);
 
+/// The cuts and pauses that may keep this broker from serving, each with the command that undoes
+/// it. Empty if there are none.
+std::string faults_affecting(const BrokerFolder&);
+
 /// Waits until each of them answers Metadata with all of `expected` in it, looking at `interrupted`
 /// meanwhile. kInvalidArgument, with the end of its log: one of them refused its configuration.
 /// kInternal, likewise: one ended otherwise. kCancelled: interrupted. kDeadlineExceeded.

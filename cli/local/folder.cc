@@ -41,11 +41,6 @@ fs::path config_directory_of(const fs::path& proc) {
     return {};
 }
 
-std::string cluster_id_in(const BrokerFolder& folder) {
-    return property_value(base::read_file(folder.data_path() + "/meta.properties").value_or(""),
-                          "cluster.id");
-}
-
 /// A copy of a running cluster has the original's pid files.
 bool serves_another_folder(const Process& process, const BrokerFolder& folder) {
     const std::string proc = "/proc/" + std::to_string(process.pid);
@@ -139,14 +134,14 @@ std::optional<Process> BrokerFolder::process() const {
 }
 
 std::optional<std::string> BrokerFolder::running_copy() const {
-    const std::string cluster_id = cluster_id_in(*this);
+    const std::string cluster_id = meta_property(data_path(), "cluster.id");
     if (cluster_id.empty()) return std::nullopt;
     std::error_code error;
     for (fs::directory_iterator proc("/proc", error), end; !error && proc != end;
          proc.increment(error)) {
         const std::string other = config_directory_of(*proc).parent_path();
         if (!other.empty() && !is_same_file(other, cluster_path_) &&
-            cluster_id_in(BrokerFolder(other, id_)) == cluster_id &&
+            meta_property(BrokerFolder(other, id_).data_path(), "cluster.id") == cluster_id &&
             is_same_file(proc->path() / "ns/net", "/proc/self/ns/net"))
             return other;
     }

@@ -9,6 +9,7 @@
 #include "cli/client/profile.h"
 #include "cli/local/faults.h"
 #include "cli/local/security.h"
+#include "cli/local/variables.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/shell_quote.h"
 
@@ -54,6 +55,7 @@ base::Status Foreground::start(Deadline deadline) {
                                         "\nTo stop it: " + own_command("stop", path_) +
                                         "\nFor another beside it: --dir and --port.");
     RETURN_IF_ERROR(can_start(all_));
+    note_ignored_variables(folders_.front());
     RETURN_IF_ERROR(Faults(path_).heal_all());
     const base::Status started = start_each(deadline);
     if (!started.ok()) {

@@ -16,6 +16,7 @@
 #include <sstream>
 #include <thread>
 
+#include "base/contains.h"
 #include "base/file.h"
 #include "io/descriptor.h"
 
@@ -101,13 +102,13 @@ std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
     return out;
 }
 
-/// This process's own, and `more` over it.
-std::vector<std::string> environment_with(const std::vector<std::string>& more) {
-    std::vector<std::string> out = more;
+std::vector<std::string> environment_of(const Launch& how) {
+    std::vector<std::string> out = how.environment;
     for (char** one = environ; *one != nullptr; ++one) {
         const std::string text = *one;
-        const std::string name = text.substr(0, text.find('=') + 1);
-        if (std::ranges::none_of(more, [&](const std::string& m) { return m.starts_with(name); }))
+        const std::string name = text.substr(0, text.find('='));
+        const auto replaces = [&](const std::string& own) { return own.starts_with(name + "="); };
+        if (!base::contains(how.unset, name) && std::ranges::none_of(how.environment, replaces))
             out.push_back(text);
     }
     return out;
@@ -182,7 +183,7 @@ bool wait_until_paused(const Process& process, std::chrono::steady_clock::time_p
 
 base::Result<Process> launch(const Launch& how) {
     const std::vector<char*> arguments = pointers_to(how.arguments);
-    const std::vector<std::string> variables = environment_with(how.environment);
+    const std::vector<std::string> variables = environment_of(how);
     const std::vector<char*> environment = pointers_to(variables);
     const int log = open(how.log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
     if (log < 0)

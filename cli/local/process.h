@@ -49,6 +49,7 @@ struct Launch {
         false;  // with the thread that starts it; otherwise in a session of its own
     std::vector<std::string> environment{};  // NAME=VALUE, over this process's own
     int input = -1;                          // the descriptor of its standard input; -1: /dev/null
+    std::vector<std::string> unset{};  // names of this process's variables that it does not inherit
 };
 /// Starts a program. It does not see the terminal's Ctrl-C.
 base::Result<Process> launch(const Launch& how);

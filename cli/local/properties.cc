@@ -87,6 +87,10 @@ std::string property_value(const std::string& properties, const std::string& key
     return out;
 }
 
+std::string meta_property(const std::string& log_dir, const std::string& key) {
+    return property_value(base::read_file(log_dir + "/meta.properties").value_or(""), key);
+}
+
 std::string rebase_paths(const std::string& properties, const std::string& from,
                          const std::string& to) {
     std::vector<std::pair<std::string, std::string>> replacements;

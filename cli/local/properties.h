@@ -20,5 +20,7 @@ base::Status write_properties(const BrokerFolder&, bool controller);
 
 /// The last value of a key in the text of a properties file; empty if there is none.
 std::string property_value(const std::string& properties, const std::string& key);
+/// The same for the meta.properties of a log directory.
+std::string meta_property(const std::string& log_dir, const std::string& key);
 
 }  // namespace cli::local

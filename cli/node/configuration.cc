@@ -15,25 +15,6 @@ namespace cli {
 
 namespace {
 
-config::Environment environment_variables() {
-    config::Environment out;
-    for (char** one = environ; *one != nullptr; ++one) {
-        const std::string_view text = *one;
-        const size_t equals = text.find('=');
-        if (equals != std::string_view::npos)
-            out.emplace(text.substr(0, equals), text.substr(equals + 1));
-    }
-    // They tell the other commands where to connect, and how. What is an option of nodes too is
-    // theirs here.
-    out.erase("MOLDAU_BROKERS");
-    out.erase("MOLDAU_COMMAND_CONFIG");
-    out.erase("MOLDAU_PROFILE");
-    out.erase("MOLDAU_IMAGE");  // for the compose files
-    for (const auto& [option, variable] : access_variables)
-        if (config::broker_options().find(option) == nullptr) out.erase(variable);
-    return out;
-}
-
 /// What a file holds instead of a variable: editors and `echo` end it with a newline.
 base::Result<std::string> read_value(const std::string& path) {
     ASSIGN_OR_RETURN(std::string text, base::read_text_file(path));
@@ -64,6 +45,25 @@ base::Status add_settings_from(const std::string& path, config::ConfigSources& s
 }
 
 }  // namespace
+
+config::Environment environment_variables() {
+    config::Environment out;
+    for (char** one = environ; *one != nullptr; ++one) {
+        const std::string_view text = *one;
+        const size_t equals = text.find('=');
+        if (equals != std::string_view::npos)
+            out.emplace(text.substr(0, equals), text.substr(equals + 1));
+    }
+    // They tell the other commands where to connect, and how. What is an option of nodes too is
+    // theirs here.
+    out.erase("MOLDAU_BROKERS");
+    out.erase("MOLDAU_COMMAND_CONFIG");
+    out.erase("MOLDAU_PROFILE");
+    out.erase("MOLDAU_IMAGE");  // for the compose files
+    for (const auto& [option, variable] : access_variables)
+        if (config::broker_options().find(option) == nullptr) out.erase(variable);
+    return out;
+}
 
 base::Result<std::pair<std::string, std::string>> parse_set_argument(const std::string& argument) {
     const size_t equals = argument.find('=');

@@ -4,11 +4,16 @@
 #include <vector>
 
 #include "base/status.h"
+#include "config/environment.h"
 #include "config/server_properties.h"
 
 namespace cli {
 
-/// The key and the value of `--set KEY=VALUE`. The error never contains the value.
+/// This process's variables, except those that only the client commands read.
+config::Environment environment_variables();
+
+/// The key and the value of `--set KEY=VALUE`, with a unit converted. The error never contains the
+/// value.
 base::Result<std::pair<std::string, std::string>> parse_set_argument(const std::string& argument);
 
 /// How a node is configured: by a file, if one is named, the environment, and --set.

@@ -46,7 +46,7 @@ class Cluster:
         self._program = _find_program()
         # Variables meant for the application under test would configure the brokers, or select another cluster.
         self._environment = {name: value for name, value in os.environ.items()
-                             if not name.startswith(("KAFKA_", "MOLDAU_"))}
+                             if not name.startswith(("KAFKA_", "MOLDAU_")) and name != "CLUSTER_ID"}
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="moldau-")).resolve()
         self._watchdog = subprocess.Popen(
             ["/bin/sh", "-c", _WATCHDOG, self._program, self.directory], bufsize=0, stdin=subprocess.PIPE,

@@ -74,12 +74,34 @@ def test_a_copied_or_moved_folder_uses_its_own_files(project, released):
     copy("local stop")
 
     original.folder.rename(moved.folder)
-    assert "without its data" in moved("local start --detach", env={"KAFKA_LOG_DIRS": "elsewhere"}, code=USAGE).err
-    assert ports(moved("local start --detach -o json").json) == ports(before)
+    stray = {"KAFKA_LOG_DIRS": "elsewhere", "CLUSTER_ID": "another", "KAFKA_SSL_KEYSTORE_TYPE": "JKS"}
+    assert ports(moved("local start --detach -o json", env=stray).json) == ports(before)
     assert moved("consume orders -e").out == "one\n"
     assert not original.folder.exists()
     assert (moved.folder / "client.properties").read_bytes().isascii(), "Java reads it as ISO 8859-1"
     assert "replication.factor" not in moved.properties.read_text()
+
+
+def test_variables_for_another_broker_are_ignored(project):
+    stray = {"KAFKA_BROKER_ID": "7", "KAFKA_CFG_NODE_ID_FILE": "missing", "MOLDAU_PROCESS_ROLES": "controller",
+             "KAFKA_LISTENERS": "INSIDE://:29092", "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP": "INSIDE:PLAINTEXT",
+             "KAFKA_CONTROLLER_LISTENER_NAMES": "RAFT", "KAFKA_CONTROLLER_QUORUM_VOTERS": "7@localhost:29093",
+             "KAFKA_LISTENER_NAME_INSIDE_SSL_CLIENT_AUTH": "none", "KAFKA_METADATA_LOG_DIR": "elsewhere"}
+    run = project()
+    for command in "start --detach --port 0 --brokers 1", "restart 0", "add":
+        note = run(f"local {command}", env={**stray, "KAFKA_NUM_PARTITIONS": "2"}).err.splitlines()[0]
+        assert set(re.findall(r"(?:KAFKA|MOLDAU)_\w+", note)) == stray.keys()
+    run("topic create test")
+    assert run("topic list -o json").json[0]["partitions"] == 2
+
+
+def test_a_variable_still_names_the_directory_that_has_the_data(project, tmp_path):
+    run = project()
+    run.start(f"--brokers 1 --set log.dirs={tmp_path}/disk")  # where earlier releases obeyed the variable
+    run("produce orders", stdin="one\n")
+    run("local stop")
+    assert run("local start --detach", env={"KAFKA_LOG_DIRS": f"{tmp_path}/disk"}).err == ""
+    assert run("consume orders -e").out == "one\n"
 
 
 def test_a_copy_leaves_its_running_original_alone(project):

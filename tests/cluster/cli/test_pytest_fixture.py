@@ -39,6 +39,7 @@ def are_gone(nodes):
 
 def test_faults_and_their_inverses(monkeypatch):
     monkeypatch.setenv("KAFKA_NODE_ID", "of the application")
+    monkeypatch.setenv("CLUSTER_ID", "of the application")
     with Cluster() as cluster:
         cluster.create_topic("orders", partitions=3, configs={"cleanup.policy": "compact,delete"})
         assert {cluster.leader("orders", partition) for partition in range(3)} == {0, 1, 2}
