@@ -21,6 +21,7 @@ void describe_cluster(CallPtr call, kafka::DescribeClusterRequest request,
     }
     response.cluster_id = image.cluster_id();
     response.controller_id = shown_controller(*call);
+    response.session_lost = !in_session(*call);
     if (request.include_cluster_authorized_operations)
 
         response.cluster_authorized_operations =

@@ -1,5 +1,6 @@
 #include "cli/client/kafka_client.h"
 
+#include "kafka/messages/describe_cluster.h"
 #include "kafka/messages/find_coordinator.h"
 #include "kafka_client/transport.h"
 
@@ -37,6 +38,20 @@ base::Status as_command_error(const base::Status& status) {
         absl::IsDataLoss(status))
         return base::precondition(base::message(status));
     return status;
+}
+
+/// False for Apache Kafka and for releases up to 0.3.0, which don't report it.
+base::Result<bool> has_lost_session(Connection& broker, Deadline deadline) {
+    if (!broker.serves(kafka::ApiKey::describe_cluster)) return false;
+    ASSIGN_OR_RETURN(const auto response, broker.call<kafka::DescribeClusterResponse>(
+                                              kafka::DescribeClusterRequest{}, deadline));
+    return response.session_lost;
+}
+
+bool has_leaderless_partition(const kafka::MetadataResponse& metadata) {
+    return std::ranges::any_of(metadata.topics, [](const auto& topic) {
+        return std::ranges::any_of(topic.partitions, [](const auto& p) { return p.leader_id < 0; });
+    });
 }
 
 }  // namespace
@@ -147,6 +162,34 @@ int32_t KafkaClient::request_timeout_ms() const {
 }
 
 base::Result<Connection*> KafkaClient::any() {
+    if (any_ == nullptr) {
+        ASSIGN_OR_RETURN(any_, first_reachable());
+        replace_stale_broker();
+    }
+    return any_;
+}
+
+bool KafkaClient::replace_stale_broker() {
+    if (bootstrap_.size() == 1) return false;
+    // Frozen brokers must leave time for the request, as a stale response is better than none.
+    const auto soon = [this] {
+        constexpr int64_t max_ms = 1000;
+        const int64_t share_ms = request_timeout_ms() / (std::ssize(bootstrap_) + 1);
+        return deadline_within(std::chrono::milliseconds(std::min(share_ms, max_ms)));
+    };
+    if (!has_lost_session(*any_, soon()).value_or(false)) return false;
+    for (const Endpoint& endpoint : bootstrap_) {
+        const Deadline deadline = soon();
+        const auto other = connection(endpoint, deadline);
+        if (!other.ok() || *other == any_ || has_lost_session(**other, deadline).value_or(true))
+            continue;
+        any_ = *other;
+        return true;
+    }
+    return false;
+}
+
+base::Result<Connection*> KafkaClient::first_reachable() {
     base::Status last = base::ok();
     std::vector<Endpoint> silent = bootstrap_;
     for (bool again = bootstrap_.size() == 1; !silent.empty(); again = true) {
@@ -178,6 +221,11 @@ base::Result<kafka::MetadataResponse> KafkaClient::metadata(
         request.topics.reset();
     }
     ASSIGN_OR_RETURN(auto answer, call<kafka::MetadataResponse>(request));
+    // A broker that was cut off since any() chose it names no leader for the partitions that it
+    // led.
+    if (has_leaderless_partition(answer) && replace_stale_broker()) {
+        ASSIGN_OR_RETURN(answer, call<kafka::MetadataResponse>(request));
+    }
     brokers_.clear();
     for (const auto& b : answer.brokers)
         brokers_[b.node_id] = Endpoint{b.host, static_cast<uint16_t>(b.port)};

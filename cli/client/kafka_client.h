@@ -112,6 +112,7 @@ class KafkaClient {
     base::Result<kafka::MetadataResponse::MetadataResponseTopic> topic(const std::string& name);
 
     /// One of the bootstrap brokers; one that is silent does not keep it from the next for long.
+    /// Prefers those that have a session with the controller, whose metadata is current.
     base::Result<Connection*> any();
     /// Waits for an unresponsive broker only until the cluster fences it, then fails with kAborted.
     base::Result<Connection*> broker(int32_t id);
@@ -135,7 +136,10 @@ class KafkaClient {
     }
 
     /// So that none is used again on which an answer is still to come.
-    void disconnect() { connections_.clear(); }
+    void disconnect() {
+        any_ = nullptr;
+        connections_.clear();
+    }
 
     Deadline deadline() const { return deadline_; }
     /// For commands that run without a limit, and bound each step.
@@ -160,7 +164,7 @@ class KafkaClient {
                 return result;
             const std::chrono::milliseconds pause(backoff.delay_ms(retries));
             if (std::chrono::steady_clock::now() + pause >= deadline_) return gave_up(status);
-            connections_.clear();
+            disconnect();
             std::this_thread::sleep_for(pause);
         }
     }
@@ -169,6 +173,10 @@ class KafkaClient {
     KafkaClient(std::vector<Endpoint> bootstrap, Access access, Deadline deadline)
         : bootstrap_(std::move(bootstrap)), access_(std::move(access)), deadline_(deadline) {}
     base::Result<Connection*> connection(const Endpoint& to, Deadline deadline);
+    base::Result<Connection*> first_reachable();
+    /// Replaces `any_` if it has lost its session and another bootstrap broker has one. Returns
+    /// whether it did.
+    bool replace_stale_broker();
     static base::Status status_of(const base::Status& status) { return status; }
     template <class T>
     static base::Status status_of(const base::Result<T>& result) {
@@ -182,6 +190,7 @@ class KafkaClient {
     std::map<std::string, std::unique_ptr<Connection>> connections_;  // by Endpoint::text()
     std::map<int32_t, Endpoint> brokers_;                             // as of the last metadata
     int32_t controller_ = -1;
+    Connection* any_ = nullptr;  // in connections_; null: not chosen yet
 };
 
 }  // namespace cli

@@ -54,6 +54,9 @@ struct DescribeClusterResponse {
     std::vector<DescribeClusterBroker> brokers;
     // bits by operation; the minimum: not asked for
     int32_t cluster_authorized_operations = std::numeric_limits<int32_t>::min();
+    /// Specific to Moldau: the broker has no session with the controller, so its metadata may be
+    /// stale.
+    bool session_lost = false;
 
     static void fields(auto& m, auto& f) {
         f("throttle_time_ms", m.throttle_time_ms);
@@ -64,6 +67,7 @@ struct DescribeClusterResponse {
         f("controller_id", m.controller_id);
         f("brokers", m.brokers);
         f("cluster_authorized_operations", m.cluster_authorized_operations);
+        f.tag(10'000, "session_lost", m.session_lost, always);
     }
     bool operator==(const DescribeClusterResponse&) const = default;
 };

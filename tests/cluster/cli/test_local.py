@@ -282,6 +282,34 @@ def test_cuts_are_kept_in_a_file(cluster):
     cluster.local("heal", 0, code=USAGE)
 
 
+def test_commands_avoid_a_broker_that_is_cut_off(three):
+    def leaders(*arguments, **how):
+        topic, = three("topic", "describe", "spread", "-o", "json", *arguments, **how).json
+        return {p["leader"] for p in topic["partitions"]}
+    three.start("--set", "broker.heartbeat.interval.ms=200", "--set", "broker.session.timeout.ms=1500")
+    three("topic", "create", "spread", "--partitions", 3)
+    three.local("cut", 0, 1)
+    three.local("cut", 0, 2)
+    wait_until(lambda: "session lost" in three.log(0), "broker 0 loses its session")
+    wait_until(lambda: leaders(to=1) == {1, 2}, "the others take over")
+    everybody = ("-b", ",".join(map(three.address, range(3))))
+    assert leaders(*everybody) == {1, 2}
+    three("topic", "create", "later", "-r", 2, *everybody)
+    assert [t["topic"] for t in three("topic", "list", "-o", "json", *everybody).json] == ["later", "spread"]
+    assert [t["topic"] for t in three("topic", "list", "-o", "json").json] == ["spread"], "alone, it still responds"
+
+
+def test_a_start_that_times_out_names_cuts_and_pauses(three):
+    three.start()
+    three.local("kill", 0)
+    three.local("cut", 0, 1)
+    three.local("pause", 2)
+    note, error = three.local("start", 0, "--timeout", 0.2, code=TIMEOUT).err.splitlines()[:2]
+    for cause in "cut off from broker 1", "moldau local heal --dir", "broker 2 is paused", "moldau local resume 2":
+        assert cause in note and cause in error
+    three.local("stop", "--timeout", "1ms")
+
+
 def test_usage(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     for wrong in (["start", "--port", "-1"], ["start", "--port", "x"], ["kill"], ["fly"], [],
