@@ -31,7 +31,7 @@ constexpr std::string_view kTopologyOptions[] = {"node.id",
                                                  "schema.registry.listener",
                                                  "local.faults.file"};
 
-/// What Security::broker_options() sets, with the types and passwords of those files.
+/// The options of Security::broker_options(), with the types and passwords of their files.
 constexpr std::string_view kSecurityPrefixes[] = {
     "ssl.key",     "ssl.truststore.", "ssl.certificate.",     "sasl.enabled.mechanisms",
     "super.users", "initial.users",   "authorizer.class.name"};
