@@ -39,7 +39,7 @@ moldau_library(cli
     COLD
         client/profile.cc
         cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/brokers.cc cluster/features.cc
-        cluster/overview.cc cluster/retention.cc
+        cluster/overview.cc
         cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/look.cc cluster/offsets.cc
         cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
         cluster/group_report.cc cluster/transactions.cc cluster/users.cc
@@ -71,7 +71,7 @@ moldau_library(cli
         node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc
         node/image_users.cc node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc partitions/reassign.cc
-        partitions/set_aside_records.cc
+        partitions/retention.cc partitions/set_aside_records.cc
         terminal/command.cc terminal/exhaustion.cc terminal/password.cc terminal/progress.cc terminal/prompt.cc
         terminal/option_units.cc terminal/secret_arguments.cc terminal/signals.cc
     APART ${help_texts}

@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/cluster/overview.h"
-#include "cli/cluster/retention.h"
 #include "cli/commands/offset_changes.h"
+#include "cli/partitions/retention.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
 

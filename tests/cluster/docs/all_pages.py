@@ -4,7 +4,7 @@ import shlex
 
 import pytest
 
-from tests.cluster.docs.least_privilege import RIGHTS, as_operator, one_cluster, primary_and_standby
+from tests.cluster.docs.operator_rights import RIGHTS, as_operator, one_cluster, primary_and_standby
 from tests.cluster.docs.pages import ORDERS, cluster, given, run, steps_of, waiting_for
 from tests.harness.apache_kafka import install_kafka
 from tests.harness.paths import ROOT

@@ -1,4 +1,4 @@
-#include "cli/cluster/retention.h"
+#include "cli/partitions/retention.h"
 
 #include <algorithm>
 #include <cmath>

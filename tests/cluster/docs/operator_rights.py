@@ -11,7 +11,7 @@ RIGHTS = {page: (re.findall("[A-Z_]{4,}", on_cluster), re.findall("[A-Z_]{4,}", 
           for page, on_cluster, on_topics in ROW.findall((ROOT / "docs/security.md").read_text(encoding="utf-8"))}
 NAMED_TOPICS = "--topic orders --topic addresses"
 HIDDEN_TOPIC = given("moldau topic create ledger --partitions 5", "seq 100 | moldau produce ledger")
-# What docs/links.md requires at a link's source.
+# The rights that docs/links.md requires at a link's source.
 LINK_RIGHTS = given("moldau acl allow link --operation read --operation describe-configs --topic orders",
                     "moldau acl allow link --operation describe --operation describe-configs --group '*' --cluster")
 
