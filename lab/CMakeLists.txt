@@ -30,6 +30,7 @@ moldau_library(lab
         faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
         faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
         faults/platform.cc faults/silence.cc faults/target.cc faults/wall_clock.cc faults/linked_clusters.cc
+        faults/local_mistakes.cc faults/subprocess.cc
         live/live_view.cc live/picture.cc
         report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
         report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
@@ -37,7 +38,7 @@ moldau_library(lab
         run/conductor.cc run/healing.cc run/judge.cc run/machine_monitor.cc run/recorder.cc run/replicas.cc
         run/resizing.cc run/results.cc run/runner.cc run/setup.cc run/target_selection.cc run/temporary_folder.cc
         scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc scenario/random_scenario.cc
-        scenario/ready.cc scenario/words.cc
+        scenario/drawing.cc scenario/mistakes.cc scenario/ready.cc scenario/words.cc
         shims/power_loss.cc
     APART ${lab_texts}
     DEPS

@@ -45,7 +45,9 @@ declare -A lab_name=(
     [Silence]=silence [OneLate]=power-loss-one-late [OneDark]=power-loss-one-dark [OneBlank]=power-loss-one-blank
     [OneRestored]=power-loss-one-restored [OneDamaged]=power-loss-one-damaged [TwoAtOnce]=two-at-once
     [ThreeAtOnce]=three-at-once [SlowNetwork]=slow-network [Imitations]=imitations [Resize]=resize
-    [BrokerGone]=broker-gone)
+    [BrokerGone]=broker-gone [WrongRetention]=wrong-retention [WriteCaching]=write-caching
+    [StartClockAhead]=start-clock-ahead [Unregister]=unregister [UnregisterTwo]=unregister-two
+    [LowerMinIsr]=lower-min-isr [RunbookSteps]=runbook-steps)
 
 minutes=5 faults=random acks=all churn=1 transactions=1 imitations=1 all_groups=1 report=build/chaos
 with=() more=()

@@ -27,6 +27,9 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
         case FaultAction::slow_network:
             request.action = FaultAction::free_bandwidth;
             break;
+        case FaultAction::misconfigure:
+            request.action = FaultAction::reconfigure;
+            break;
         case FaultAction::launch:
         case FaultAction::back_up_disk:
         case FaultAction::send_bulk:
@@ -36,6 +39,11 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
         case FaultAction::add:
         case FaultAction::remove:
         case FaultAction::destroy:
+        case FaultAction::drain:
+        case FaultAction::undrain:
+        case FaultAction::decommission:
+        case FaultAction::cancel_decommission:
+        case FaultAction::unregister:
             return std::nullopt;
         default:
             request.action = FaultAction::start;

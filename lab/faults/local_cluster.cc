@@ -45,6 +45,8 @@ bool may_end(FaultAction action) {
         case FaultAction::silence:
         case FaultAction::restore_disk:
         case FaultAction::damage_disk:
+        case FaultAction::misconfigure:
+        case FaultAction::reconfigure:
             return true;
         default:
             return false;
@@ -79,14 +81,18 @@ LocalCluster::LocalCluster(const std::string& path, const Setup& setup,
     : path_(path), setup_(setup), interrupted_(std::move(interrupted)), random_(setup.seed) {
     for (int32_t id = 0; id < setup.max_brokers; ++id) {
         if (id >= setup.brokers) absent_.insert(id);
-        cli::local::LaunchSettings settings{.set = {"broker.rack=" + rack_of(id)},
-                                            .controller = id < setup.voters};
-        if (setup.brokers == 2)
-            for (const char* topic : {"offsets.topic", "transaction.state.log"})
-                settings.set.push_back(std::string(topic) + ".replication.factor=2");
-        settings.set.insert(settings.set.end(), setup.options.begin(), setup.options.end());
-        members_.push_back({cli::local::BrokerFolder(path, id), std::move(settings)});
+        members_.push_back({cli::local::BrokerFolder(path, id),
+                            {.set = options_of(id), .controller = id < setup.voters}});
     }
+}
+
+std::vector<std::string> LocalCluster::options_of(int32_t broker) const {
+    std::vector<std::string> out{"broker.rack=" + rack_of(broker)};
+    if (setup_.brokers == 2)
+        for (const char* topic : {"offsets.topic", "transaction.state.log"})
+            out.push_back(std::string(topic) + ".replication.factor=2");
+    out.insert(out.end(), setup_.options.begin(), setup_.options.end());
+    return out;
 }
 
 base::Result<std::unique_ptr<LocalCluster>> LocalCluster::start(
@@ -446,6 +452,16 @@ base::Status LocalCluster::dispatch(const ActionRequest& request) {
             return discard(request.brokers);
         case FaultAction::destroy:
             return discard(request.brokers);
+        case FaultAction::misconfigure:
+            return misconfigure(request);
+        case FaultAction::reconfigure:
+            return reconfigure(request.brokers);
+        case FaultAction::drain:
+        case FaultAction::undrain:
+        case FaultAction::decommission:
+        case FaultAction::cancel_decommission:
+        case FaultAction::unregister:
+            return run_broker_command(request);
     }
     return base::ok();
 }

@@ -62,6 +62,8 @@ class LocalCluster : public Target {
 
     base::Status dispatch(const ActionRequest&);
     base::Status start_all();
+    /// The broker's options while it is not misconfigured, as key=value.
+    std::vector<std::string> options_of(int32_t broker) const;
     base::Result<std::vector<std::string>> environment(int32_t broker) const;
     /// Launches those that are not running, without waiting until they serve.
     base::Status launch(const std::vector<int32_t>& brokers);
@@ -101,6 +103,14 @@ class LocalCluster : public Target {
     base::Status damage_disks(const ActionRequest&);
     /// Whether the broker has exited with an error message since its disk was damaged or restored.
     bool has_refused_damage(int32_t broker) const;
+
+    // In local_mistakes.cc.
+    base::Status misconfigure(const ActionRequest&);
+    base::Status reconfigure(const std::vector<int32_t>& brokers);
+    /// Whether the controller warns that an option of this broker differs from the cluster's.
+    bool is_named_as_misconfigured(int32_t broker) const;
+    /// A refusal is no error. kFailedPrecondition: the command timed out, or was not understood.
+    base::Status run_broker_command(const ActionRequest&) const;
 
     std::vector<int32_t> all() const;  // except the absent ones
     const cli::local::Member& member(int32_t broker) const {

@@ -6,13 +6,12 @@
 
 #include <chrono>
 #include <cstdlib>
-#include <filesystem>
 #include <sstream>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "base/file.h"
-#include "cli/local/process.h"
+#include "lab/faults/subprocess.h"
 
 namespace lab {
 namespace {
@@ -20,18 +19,13 @@ namespace {
 /// Returns the tool's output. If the tool fails, returns kFailedPrecondition with that output.
 base::Result<std::string> run_tool(const std::string& log_path, const std::string& tool,
                                    const std::vector<std::string>& arguments) {
-    std::error_code ignored;  // there may be none yet
-    std::filesystem::remove(log_path, ignored);
-    cli::local::Launch command_line{.arguments = {"/usr/bin/env", tool}, .log_path = log_path};
-    command_line.dies_with_parent = true;
-    command_line.arguments.insert(command_line.arguments.end(), arguments.begin(), arguments.end());
-    ASSIGN_OR_RETURN(const cli::local::Process process, cli::local::launch(command_line));
+    std::vector<std::string> command_line{"/usr/bin/env", tool};
+    command_line.insert(command_line.end(), arguments.begin(), arguments.end());
     constexpr std::chrono::seconds timeout{30};
-    const bool ended =
-        cli::local::wait_until_gone(process, std::chrono::steady_clock::now() + timeout);
-    const std::string printed = base::read_file(log_path).value_or("");
-    if (ended && cli::local::exit_code_of_child(process) == 0) return printed;
-    return base::precondition(tool + " failed: " + printed);
+    ASSIGN_OR_RETURN(const SubprocessResult result,
+                     run_subprocess(std::move(command_line), log_path, timeout));
+    if (result.exit_code == 0) return result.output;
+    return base::precondition(tool + " failed: " + result.output);
 }
 
 base::Result<std::string> iptables(const std::string& log_path,

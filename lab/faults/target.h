@@ -29,7 +29,9 @@ struct ActionRequest {
     std::function<bool()> is_observed{};
     int megabytes = 0;  // the size of a bulk, or the rate per second of a slow network
     Damage damage = Damage::flip_tail;
-    /// Receives a description of any random choice that was made. May be empty.
+    std::string option{};  // key=value
+    /// Receives a description of any random choice that was made, or a command's response. May be
+    /// empty.
     std::function<void(const std::string&)> on_detail{};
 };
 

@@ -220,6 +220,7 @@ base::Status Conductor::inject(const Instruction& line) {
     active.request.seconds = line.verb == Verb::clock_behind ? -line.seconds : line.seconds;
     active.request.megabytes = line.megabytes;
     active.request.damage = line.damage;
+    active.request.option = line.option;
     active.request.on_detail = [this, at = active.step](const std::string& what) {
         steps_[at].detail += ": " + what;
     };
@@ -234,6 +235,7 @@ base::Status Conductor::inject(const Instruction& line) {
     last_ = step.brokers;
     const bool is_timed_pause = line.verb == Verb::pause && line.seconds > 0;
     if (line.verb == Verb::restart) return restart(step.brokers);
+    if (is_runbook_step(line.verb)) return run_runbook_step(info, active.request);
     if (line.verb == Verb::reassign || is_timed_pause) {
         base::Status done =
             line.verb == Verb::reassign ? reassign(step.brokers) : pause(active.request);
@@ -277,6 +279,18 @@ base::Status Conductor::pause(const ActionRequest& request) {
     RETURN_IF_ERROR(wait(request.seconds));
     RETURN_IF_ERROR(target_.execute({FaultAction::resume, request.brokers}));
     active_.pop_back();
+    return base::ok();
+}
+
+base::Status Conductor::run_runbook_step(const VerbInfo& info, const ActionRequest& request) {
+    // An unreachable cluster must not pass for one that refuses.
+    RETURN_IF_ERROR(controller().status());
+    // With the default mode, the balancer would leave the moved partitions alone from now on.
+    if (info.verb == Verb::decommission && runs_balancer())
+        RETURN_IF_ERROR(set_balancer_mode("all"));
+    RETURN_IF_ERROR(target_.execute(request));
+    steps_.back().healed = recorder_.now();
+    screen_.note(info.past_tense + steps_.back().detail);
     return base::ok();
 }
 

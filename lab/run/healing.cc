@@ -47,6 +47,7 @@ bool Conductor::has_effect(const ActiveFault& active) const {
         case FaultAction::fill_metadata:
         case FaultAction::damage_log:
         case FaultAction::move_clock:
+        case FaultAction::misconfigure:
         case FaultAction::drop_requests:
         case FaultAction::drop_responses:
         case FaultAction::large_requests:

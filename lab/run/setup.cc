@@ -21,6 +21,17 @@ bool moves_clocks(const Scenario& scenario) {
     return has_any(scenario, {Verb::clock_ahead, Verb::clock_behind});
 }
 
+/// Whether a fault could make retention delete the load's records.
+bool tempts_retention(const Scenario& scenario) {
+    return moves_clocks(scenario) || has_any(scenario, {Verb::misconfigure});
+}
+
+/// A topic's own min.insync.replicas would hide a default that a mistake has lowered.
+bool inherits_min_isr(const Scenario& scenario) {
+    const bool is_default = scenario.min_isr == 2 && scenario.brokers >= 3;
+    return is_default && has_any(scenario, {Verb::misconfigure, Verb::unregister});
+}
+
 /// Small, so that segments close soon if the scenario needs closed ones.
 constexpr const char* segment_bytes = "65536";
 
@@ -37,11 +48,11 @@ LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
     out.disk_faults = has_any(scenario, {Verb::fill_disk, Verb::slow_disk, Verb::fail_disk,
                                          Verb::lose_power, Verb::fill_metadata});
     out.clock_faults = moves_clocks(scenario);
-    if (out.clock_faults) {
-        // Retention soon reads the wrong clock, and no record is rejected for its timestamp.
+    if (tempts_retention(scenario))
         out.options.emplace_back("log.retention.check.interval.ms=1000");
+    // No record is rejected for its timestamp.
+    if (out.clock_faults)
         out.options.push_back("log.message.timestamp.after.max.ms=" + std::to_string(INT64_MAX));
-    }
     out.damages_disks = has_any(scenario, {Verb::damage_disk});
     if (has_any(scenario, {Verb::damage_log, Verb::damage_disk})) {
         out.options.emplace_back("log.scrub.interval.ms=1000");
@@ -69,11 +80,12 @@ LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
 std::vector<cli::NewTopic> topics_for(const Scenario& scenario, const std::string& first,
                                       bool is_external) {
     const auto topic = [&](const std::string& name, int32_t partitions) {
-        return cli::NewTopic{
-            .name = name,
-            .partitions = partitions,
-            .replication_factor = static_cast<int16_t>(scenario.replicas),
-            .configs = {{"min.insync.replicas", std::to_string(scenario.min_isr)}}};
+        cli::NewTopic spec{.name = name,
+                           .partitions = partitions,
+                           .replication_factor = static_cast<int16_t>(scenario.replicas)};
+        if (!inherits_min_isr(scenario))
+            spec.configs.emplace_back("min.insync.replicas", std::to_string(scenario.min_isr));
+        return spec;
     };
     std::vector<cli::NewTopic> out{topic(first, scenario.partitions)};
     if (is_external) {
@@ -85,7 +97,7 @@ std::vector<cli::NewTopic> topics_for(const Scenario& scenario, const std::strin
         out[0].configs.emplace_back(
             "retention.bytes", std::to_string(scenario.retention > 0 ? scenario.retention : -1));
     if (scenario.retention > 0 || has_any(scenario, {Verb::damage_log, Verb::damage_disk}) ||
-        moves_clocks(scenario))
+        tempts_retention(scenario))
         out[0].configs.emplace_back("segment.bytes", segment_bytes);
     if (scenario.all_group_types) {
         out.push_back(topic(dead_letter_topic(first), 1));

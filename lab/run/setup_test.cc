@@ -48,6 +48,13 @@ TEST(SetupTest, TheBalancerRunsOnlyInScenariosThatUseIt) {
     EXPECT_THAT(brokers_for(scenario_with("add broker 3"), 0).options, Not(Contains(off)));
 }
 
+TEST(SetupTest, TopicsInheritADefaultThatAMistakeCouldLower) {
+    const auto own_min_isr = Contains(testing::Key("min.insync.replicas"));
+    EXPECT_THAT(first_configs("kill broker 1\n", false), own_min_isr);
+    EXPECT_THAT(first_configs("unregister broker 1\n", false), Not(own_min_isr));
+    EXPECT_THAT(first_configs("min isr 3\nunregister broker 1\n", false), own_min_isr);
+}
+
 TEST(SetupTest, NamesTheClientOfTheLoad) {
     load::Options options;
     EXPECT_EQ(client_name(options), "librdkafka");

@@ -4,7 +4,7 @@
 #include <array>
 #include <vector>
 
-#include "absl/strings/str_replace.h"
+#include "lab/scenario/drawing.h"
 
 namespace lab {
 namespace {
@@ -32,27 +32,6 @@ constexpr std::array faults_during_moves{"kill WHO\n",         "stop WHO\n",
 
 constexpr const char* await_service =
     "wait until led, at most 1m\nwait until flowing, at most 2m\n";
-
-template <class Lines>
-const char* pick_line(const Lines& lines, std::mt19937_64& random) {
-    return lines[random() % lines.size()];
-}
-
-std::string apply_to(const std::string& lines, const std::string& selector) {
-    return absl::StrReplaceAll(lines, {{"WHO", selector}});
-}
-
-std::vector<std::string> shuffled_brokers(int count, std::mt19937_64& random) {
-    std::vector<std::string> out;
-    out.reserve(static_cast<size_t>(count));
-    for (int id = 0; id < count; ++id) out.push_back("broker " + std::to_string(id));
-    std::ranges::shuffle(out, random);
-    return out;
-}
-
-std::string short_load(std::mt19937_64& random) {
-    return "load " + std::to_string(250 * (random() % 9)) + "ms\n";
-}
 
 const char* harm_of(Fate fate, std::mt19937_64& random) {
     if (fate == Fate::blank) return "lose the disk of WHO\n";
@@ -82,10 +61,9 @@ std::string random_power_loss(Fate fate, int brokers, std::mt19937_64& random) {
     const std::vector<std::string> order = shuffled_brokers(brokers, random);
     const bool stays_down = fate == Fate::late || fate == Fate::dark;
     const std::string& victim = stays_down ? order.back() : order[random() % order.size()];
-    std::string out = "wait until in sync, at most 2m\n";
+    std::string out = await_in_sync;
     if (fate == Fate::restored) out += "back up the disk of " + victim + "\nload 3s\n";
-    // Slow syncs leave a lot of data unsynced.
-    if (random() % 2 == 0) out += "slow the disk of all to 1500ms\nload 2s\n";
+    if (random() % 2 == 0) out += slow_all_disks;
     out += "lose power of all\nsilence all\n" + apply_to(harm_of(fate, random), victim);
     for (const std::string& next : order) {
         const bool is_last = next == order.back();
@@ -100,11 +78,11 @@ std::string random_power_loss(Fate fate, int brokers, std::mt19937_64& random) {
 std::string random_overlapping_faults(int count, int brokers, std::mt19937_64& random) {
     const std::vector<std::string> order = shuffled_brokers(brokers, random);
     const char* first = pick_line(first_faults, random);
-    std::string out = "wait until in sync, at most 2m\n" + apply_to(first, order.front());
+    std::string out = await_in_sync + apply_to(first, order.front());
     const size_t faults = std::min(static_cast<size_t>(count), order.size());
     const size_t harmed = 1 + random() % (2 * faults);  // often none
     for (size_t i = 1; i < faults; ++i) {
-        out += "wait until it shows\n" + short_load(random);
+        out += await_effects + short_load(random);
         if (i != harmed) {
             out += apply_to(pick_line(further_faults, random), order[i]);
             continue;
@@ -120,8 +98,7 @@ std::string random_resize(Resize resize, int brokers, std::mt19937_64& random) {
         brokers + 1 + (resize == Resize::lose_one ? 0 : static_cast<int>(random() % 3));
     const std::string added =
         "brokers " + std::to_string(brokers) + " to " + std::to_string(grown - 1) + "\n";
-    const std::string await_balance = "wait until balanced, at most 5m\n";
-    std::string out = "wait until in sync, at most 2m\nadd " + added;
+    std::string out = await_in_sync + ("add " + added);
     out += fault_during_moves(brokers, grown, random);
     if (resize == Resize::lose_one)
         return out + await_balance + "destroy " + added + "wait until moving, at most 2m\n" +

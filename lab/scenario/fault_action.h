@@ -38,9 +38,17 @@ enum class FaultAction : uint8_t {
     free_bandwidth,   // undoes that limit
     send_bulk,
     send_imitations,
-    add,      // started with a blank disk, as a new member of the cluster
-    remove,   // a clean shutdown for good; its disk is deleted
-    destroy,  // killed for good, losing all data
+    add,           // started with a blank disk, as a new member of the cluster
+    remove,        // a clean shutdown for good; its disk is deleted
+    destroy,       // killed for good, losing all data
+    misconfigure,  // restarted with an option that the other brokers don't have
+    reconfigure,   // killed, and given its former options
+    // Commands of `moldau broker`, which the cluster may refuse:
+    drain,
+    undrain,
+    decommission,
+    cancel_decommission,
+    unregister,
 };
 
 /// Kinds of damage to the files of a broker that is down.
@@ -56,7 +64,7 @@ enum class Damage : uint8_t {
 };
 
 /// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
-inline constexpr std::array<std::string_view, 33> action_names{
+inline constexpr std::array<std::string_view, 40> action_names{
     "start",
     "stop",
     "kill",
@@ -90,6 +98,13 @@ inline constexpr std::array<std::string_view, 33> action_names{
     "add",
     "remove",
     "destroy",
+    "misconfigure",
+    "reconfigure",
+    "drain",
+    "undrain",
+    "decommission",
+    "cancel-decommission",
+    "unregister",
 };
 
 }  // namespace lab

@@ -85,6 +85,14 @@ constexpr std::array verbs{
     VerbInfo{"send bulk of", Verb::send_bulk, FaultAction::send_bulk, "sent a bulk to "},
     VerbInfo{"send imitations", Verb::send_imitations, FaultAction::send_imitations,
              "sent imitations to "},
+    VerbInfo{"misconfigure", Verb::misconfigure, FaultAction::misconfigure, "misconfigured "},
+    VerbInfo{"drain", Verb::drain, FaultAction::drain, "asked to drain "},
+    VerbInfo{"undrain", Verb::undrain, FaultAction::undrain, "asked to undrain "},
+    VerbInfo{"decommission", Verb::decommission, FaultAction::decommission,
+             "asked to decommission "},
+    VerbInfo{"cancel decommission of", Verb::cancel_decommission, FaultAction::cancel_decommission,
+             "asked to keep "},
+    VerbInfo{"unregister", Verb::unregister, FaultAction::unregister, "asked to unregister "},
     VerbInfo{"add", Verb::add, FaultAction::add, "added "},
     VerbInfo{"begin removing", Verb::begin_removing, FaultAction::remove, "began to remove "},
     VerbInfo{"remove", Verb::remove, FaultAction::remove, "removed "},
@@ -200,6 +208,14 @@ base::Result<int> parse_megabytes(Words& words, std::string_view unit) {
     ASSIGN_OR_RETURN(const uint64_t value, parse_number(words, "megabytes", 1, max_megabytes));
     if (!words.take(unit)) return base::invalid(words.unknown("unit", {unit}));
     return static_cast<int>(value);
+}
+
+/// "with KEY=VALUE"
+base::Result<std::string> parse_option(Words& words) {
+    const std::string key = words.take("with") && !words.empty() ? words.take() : "";
+    if (key.empty() || !words.take("=") || words.empty())
+        return base::invalid("name the option, as in `with log.retention.ms=1000`");
+    return key + "=" + words.take();
 }
 
 /// Fails unless the line has ended.
@@ -418,6 +434,9 @@ base::Status Parser::details(Words& words, Instruction& to) const {
         if (!words.take("by")) return base::invalid(words.unknown("time", {"by 240h"}));
         constexpr int max_days = 3650;
         ASSIGN_OR_RETURN(to.seconds, parse_seconds(words, max_days));
+    }
+    if (to.verb == Verb::misconfigure) {
+        ASSIGN_OR_RETURN(to.option, parse_option(words));
     }
     if (to.verb == Verb::pause && words.take("for")) {
         ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));

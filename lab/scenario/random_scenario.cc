@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "lab/scenario/compound_faults.h"
+#include "lab/scenario/mistakes.h"
 #include "lab/scenario/scenario.h"
 
 namespace lab {
@@ -38,7 +39,10 @@ struct FaultRecipe {
     /// overlap.
     std::optional<Fate> fate{};
     int overlapping = 0;
-    std::optional<Resize> resize{};  // also instead of `lines`
+    std::optional<Resize> resize{};    // also instead of `lines`
+    std::optional<Mistake> mistake{};  // likewise
+
+    bool uses_balancer() const { return resize || (mistake && adds_brokers(*mistake)); }
 };
 constexpr FaultRecipe power_loss_with(std::string_view name, Fate fate) {
     return {.name = name, .lines = "", .needs = own_brokers | majority, .fate = fate};
@@ -52,6 +56,14 @@ constexpr FaultRecipe resizing(std::string_view name, Resize resize, unsigned ne
             .needs = own_brokers | all_zones | needs,
             .lasts = false,
             .resize = resize};
+}
+constexpr FaultRecipe by_operator(std::string_view name, Mistake mistake,
+                                  unsigned needs = nothing) {
+    return {.name = name,
+            .lines = "",
+            .needs = own_brokers | majority | needs,
+            .lasts = !adds_brokers(mistake),
+            .mistake = mistake};
 }
 constexpr std::array known_faults{
     FaultRecipe{"kill", "kill WHO", nothing, true, true},
@@ -108,6 +120,13 @@ constexpr std::array known_faults{
                 own_brokers},
     resizing("resize", Resize::grow_and_shrink, nothing),
     resizing("broker-gone", Resize::lose_one, majority),
+    by_operator("wrong-retention", Mistake::wrong_retention, all_records),
+    by_operator("write-caching", Mistake::write_caching),
+    by_operator("start-clock-ahead", Mistake::clock_ahead, all_records),
+    by_operator("unregister", Mistake::unregister),
+    by_operator("lower-min-isr", Mistake::lower_min_isr),
+    by_operator("unregister-two", Mistake::unregister_two),
+    by_operator("runbook-steps", Mistake::runbook_steps),
 };
 /// The balancer acts within a fault's time, and its moves last long enough to be hit.
 constexpr const char* quick_balancer =
@@ -176,6 +195,7 @@ std::string lines_of(const FaultRecipe& fault, const RandomScenarioOptions& opti
     std::string out = "load 1s\n";
     if (fault.fate) out += random_power_loss(*fault.fate, brokers, random);
     else if (fault.resize) out += random_resize(*fault.resize, brokers, random);
+    else if (fault.mistake) out += random_mistake(*fault.mistake, brokers, random);
     else if (fault.overlapping > 0)
         out += random_overlapping_faults(fault.overlapping, brokers, random);
     else out += absl::StrReplaceAll(fault.lines, {{"WHO", selector}}) + "\n";
@@ -196,8 +216,8 @@ base::Result<std::string> random_scenario(const RandomScenarioOptions& options) 
     ASSIGN_OR_RETURN(const Scenario settings, parse_scenario("drawn", out + "load 1s\n"));
     ASSIGN_OR_RETURN(std::vector<Slot> slots, slots_of(options, settings));
     // Before the user's options, which take precedence.
-    if (std::ranges::any_of(slots,
-                            [](const Slot& one) { return one.is_possible && one.fault.resize; }))
+    if (std::ranges::any_of(
+            slots, [](const Slot& one) { return one.is_possible && one.fault.uses_balancer(); }))
         out.insert(settings_at, quick_balancer);
     std::mt19937_64 random(options.seed);
     std::ranges::shuffle(slots, random);

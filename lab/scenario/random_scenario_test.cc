@@ -109,7 +109,8 @@ TEST(RandomScenarioTest, OneBrokerAtMostLosesDataBetweenTwoHeals) {
     const auto scenario = parse_scenario(
         "drawn", generate({.faults = {"power-loss-one-dark", "power-loss-one-blank",
                                       "power-loss-one-restored", "power-loss-one-damaged",
-                                      "two-at-once", "three-at-once"},
+                                      "two-at-once", "three-at-once", "wrong-retention",
+                                      "write-caching", "start-clock-ahead", "unregister"},
                            .minutes = 60}));
     ASSERT_TRUE(scenario.ok());
     int harmed = 0;
@@ -159,9 +160,35 @@ TEST(RandomScenarioTest, OnlyTheLabsOwnClustersAreResized) {
     }
 }
 
+TEST(RandomScenarioTest, RandomIncludesAnOperatorsMistakes) {
+    const std::string all = generate({.faults = {"random"}, .minutes = 60});
+    for (const char* one :
+         {"with log.retention.ms=", "with log.retention.bytes=", "with log.cleanup.policy=",
+          "with min.insync.replicas=", "with write.caching=", "\ndrain ", "\nundrain ",
+          "\ndecommission ", "\nunregister broker ", "\nunregister brokers "})
+        EXPECT_THAT(all, HasSubstr(one));
+}
+
+// Otherwise the cluster would rightly adopt the value, and delete records.
+TEST(RandomScenarioTest, OneBrokerAtLeastKeepsItsOptionsBetweenTwoHeals) {
+    const auto scenario = parse_scenario(
+        "drawn", generate({.faults = {"wrong-retention", "write-caching"}, .minutes = 10}));
+    ASSERT_TRUE(scenario.ok());
+    std::set<int32_t> misconfigured;
+    size_t max_misconfigured = 0;
+    for (const Instruction& one : scenario->instructions) {
+        if (one.verb == Verb::heal) misconfigured.clear();
+        if (one.verb == Verb::misconfigure) misconfigured.insert(one.selector.id);
+        max_misconfigured = std::max(max_misconfigured, misconfigured.size());
+    }
+    EXPECT_EQ(max_misconfigured, 2U);
+}
+
 TEST(RandomScenarioTest, EachResizeEndsWithTheBrokersThatItBeganWith) {
     const auto scenario =
-        parse_scenario("drawn", generate({.faults = {"resize", "broker-gone"}, .minutes = 10}));
+        parse_scenario("drawn", generate({.faults = {"resize", "broker-gone", "lower-min-isr",
+                                                     "unregister-two", "runbook-steps"},
+                                          .minutes = 10}));
     ASSERT_TRUE(scenario.ok());
     int32_t last_id = 2;
     for (const Instruction& one : scenario->instructions) {

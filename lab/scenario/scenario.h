@@ -55,24 +55,35 @@ enum class Verb : uint8_t {
     slow_network,     // to `megabytes` per second between brokers
     send_bulk,        // `megabytes` at once
     send_imitations,  // of journal frames, until they fill the journal
-    add,              // new brokers, which don't vote
-    begin_removing,   // marks brokers as leaving
-    remove,           // the same; then waits until they are empty, and stops them
-    destroy,          // killed for good, with its disk
-    start,            // starts a broker that is down; other faults stay active
-    reassign,         // moves a partition off the broker, and back with the broker as leader
-    heal,             // undoes all faults so far: starts, resumes, joins, frees
-    fail_over,        // the standby replaces the cluster, and all clients restart there
-    wait_in_sync,     // until all replicas are in sync, for at most `seconds`
-    wait_leaders,     // until every partition has a leader
-    wait_progress,    // until every partition acknowledges records
-    wait_effects,     // until every fault so far has taken effect
-    wait_moving,      // until the balancer moves replicas, or has none left to move
-    wait_balanced,    // until it has none left to move, and all replicas are in sync
+    misconfigure,     // restarted with `option`
+    drain,            // this and the next four run a command of `moldau broker`
+    undrain,
+    decommission,
+    cancel_decommission,
+    unregister,
+    add,             // new brokers, which don't vote
+    begin_removing,  // marks brokers as leaving
+    remove,          // the same; then waits until they are empty, and stops them
+    destroy,         // killed for good, with its disk
+    start,           // starts a broker that is down; other faults stay active
+    reassign,        // moves a partition off the broker, and back with the broker as leader
+    heal,            // undoes all faults so far: starts, resumes, joins, frees
+    fail_over,       // the standby replaces the cluster, and all clients restart there
+    wait_in_sync,    // until all replicas are in sync, for at most `seconds`
+    wait_leaders,    // until every partition has a leader
+    wait_progress,   // until every partition acknowledges records
+    wait_effects,    // until every fault so far has taken effect
+    wait_moving,     // until the balancer moves replicas, or has none left to move
+    wait_balanced,   // until it has none left to move, and all replicas are in sync
 };
 
 /// Whether the verb adds brokers to the cluster, or takes them out of it.
 constexpr bool changes_brokers(Verb verb) { return verb >= Verb::add && verb <= Verb::destroy; }
+
+/// Whether the verb is an operator's command, which `heal` does not undo.
+constexpr bool is_runbook_step(Verb verb) {
+    return verb >= Verb::drain && verb <= Verb::unregister;
+}
 
 /// A verb's phrase in a scenario and, for a fault, the action that it performs.
 struct VerbInfo {
@@ -89,7 +100,8 @@ struct Instruction {
     double seconds = 0;
     int megabytes = 0;
     Damage damage = Damage::flip_tail;
-    std::string text;  // the line, without its comment
+    std::string option;  // key=value
+    std::string text;    // the line, without its comment
 };
 
 /// The quantity that an expectation constrains.

@@ -202,6 +202,16 @@ TEST(Scenario, ParsesChangesOfBrokers) {
     EXPECT_EQ(parsed("brokers 5\nload 1s").voters, 5);
 }
 
+TEST(Scenario, ParsesAnOperatorsMistakes) {
+    const Scenario s = parsed(
+        "misconfigure broker 1 with log.retention.bytes=-1\ncancel the decommission of it\n");
+    EXPECT_EQ(s.instructions[0].option, "log.retention.bytes=-1");
+    EXPECT_EQ(s.instructions[1].verb, Verb::cancel_decommission);
+    EXPECT_FALSE(s.uses_balancer());
+    for (const std::string rest : {"", " with", " with write.caching", " with write.caching="})
+        EXPECT_THAT(parse_error("misconfigure broker 1" + rest), HasSubstr("name the option"));
+}
+
 TEST(Scenario, RejectsChangesOfVoters) {
     EXPECT_THAT(parse_error("brokers 4\nremove broker 3"), HasSubstr("set fewer `voters`"));
     EXPECT_THAT(parse_error("destroy the leader"), HasSubstr("`destroy broker 3`"));

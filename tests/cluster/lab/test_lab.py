@@ -63,6 +63,17 @@ def test_a_silent_broker_is_replaced_and_returns(lab):
     assert any("every partition had a leader" in step["detail"] for step in report["steps"])
 
 
+def test_an_operators_mistakes_are_harmless_or_refused(lab):
+    result, report = lab("load 1s\nmisconfigure broker 1 with log.retention.ms=1\nwait until in sync\n"
+                         "undrain broker 0\ndecommission broker 0\nunregister broker 2\n"
+                         "wait until in sync\nheal\nexpect lost = 0\n", "--rate", 300)
+    assert result.code == OK, result
+    details = {step["text"]: step["detail"] for step in report["steps"]}
+    assert "may lead again" in details["undrain broker 0"]
+    assert "error: " in details["decommission broker 0"]
+    assert "unregistered broker 2" in details["unregister broker 2"]
+
+
 def test_nothing_is_lost_with_moldaus_own_client(lab):
     result, report = lab("secure\ntransactions\nload 1s\nkill the leader\nload 1s\nheal\n"
                          "wait until in sync, at most 60s\nload 1s\nexpect lost = 0\n",
