@@ -1,6 +1,6 @@
 # Code shared by the simulations of all layers.
 moldau_library(sim
-    SOURCES seeds.cc
+    SOURCES exemption.cc seeds.cc
     DEPS base)
 
 # The main() of simulations that are GoogleTest programs.

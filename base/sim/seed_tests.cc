@@ -4,6 +4,8 @@
 
 #include <cstdio>
 
+#include "base/sim/exemption.h"
+
 namespace base::sim {
 
 namespace {
@@ -19,15 +21,18 @@ std::vector<Seeds> seeds_or(uint64_t usual) {
 }
 
 void expect_each(const std::vector<Seeds>& ranges, Function<std::string(uint64_t)> run) {
+    Exemption::reset_all();
+    uint64_t ran = 0;
     int failed = 0;
     for (const auto& seeds : ranges) {
-        for (uint64_t seed = seeds.first; seed <= seeds.last && failed < 5; ++seed) {
+        for (uint64_t seed = seeds.first; seed <= seeds.last && failed < 5; ++seed, ++ran) {
             const std::string failure = run(seed);
             if (failure.empty()) continue;
             ++failed;
             ADD_FAILURE() << "seed " << seed << ": " << failure;
         }
     }
+    EXPECT_TRUE(Exemption::report_all(ran)) << "an exemption exceeds its bound";
 }
 
 }  // namespace base::sim

@@ -26,7 +26,7 @@ bool seeds_asked();
 std::vector<Seeds> seeds_or(uint64_t usual);
 
 /// Runs each seed. What `run` returns is how the seed failed, and fails the test; empty: it did
-/// not. Five failures are enough.
+/// not. Five failures are enough. An exemption above its bound fails the test, too.
 void expect_each(const std::vector<Seeds>&, Function<std::string(uint64_t seed)> run);
 
 }  // namespace base::sim

@@ -1,11 +1,12 @@
 #include "base/sim/seeds.h"
 
-#include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <random>
 #include <system_error>
+
+#include "base/sim/exemption.h"
 
 namespace base::sim {
 
@@ -82,23 +83,19 @@ int run_program(std::string_view name, int argc, const char* const* argv,
                      std::string(name).c_str());
         return 2;
     }
+    Exemption::reset_all();
     const auto ran = run_each(*asked, [&](uint64_t seed) { return run(seed, asked->trace); });
+    const bool within_bounds = Exemption::report_all(ran.seeds);
     std::printf("%llu seeds, %llu failed", static_cast<unsigned long long>(ran.seeds),
                 static_cast<unsigned long long>(ran.failed));
     const char* before = "; ";
-    bool exceeded = false;
     for (const auto& total : totals()) {
         std::printf("%s%llu %s", before, static_cast<unsigned long long>(total.count),
                     std::string(total.of).c_str());
         before = ", ";
-        if (!total.max_per_1000_seeds) continue;
-        const uint64_t max = *total.max_per_1000_seeds * std::max<uint64_t>(ran.seeds, 1000) / 1000;
-        if (total.count <= max) continue;
-        std::printf(" (FAILED: at most %llu)", static_cast<unsigned long long>(max));
-        exceeded = true;
     }
     std::printf("; %.1f s\n", ran.seconds);
-    return ran.failed == 0 && !exceeded ? 0 : 1;
+    return ran.failed == 0 && within_bounds ? 0 : 1;
 }
 
 }  // namespace base::sim

@@ -42,12 +42,10 @@ Ran run_each(const Asked&, Function<std::optional<std::string>(uint64_t seed)> r
 struct Total {
     uint64_t count = 0;
     std::string_view of;
-    /// Bounds an exemption from an invariant. A run of under 1,000 seeds counts as 1,000.
-    std::optional<uint64_t> max_per_1000_seeds = {};
 };
 /// The main() of a simulation that is a program: runs the seeds that it is asked for, then prints
-/// its totals in a line. 1 if a seed failed or a total exceeds its bound, 2 if that is not the
-/// usage.
+/// its exemptions, and its totals in a line. 1 if a seed failed or an exemption exceeds its bound,
+/// 2 if that is not the usage.
 int run_program(std::string_view name, int argc, const char* const* argv,
                 Function<std::optional<std::string>(uint64_t seed, bool trace)> run,
                 Function<std::vector<Total>()> totals);

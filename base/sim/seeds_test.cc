@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/sim/exemption.h"
+
 namespace base::sim {
 namespace {
 
@@ -76,6 +78,27 @@ TEST(Seeds, AProgramTellsItsTotalsAndWhetherAnythingFailed) {
     EXPECT_EQ(program({"--seeds", "3..5", "--trace"}), 1);
     EXPECT_EQ(program({}), 2);
     EXPECT_EQ(program({"--sedes", "1..2"}), 2);
+}
+
+TEST(Seeds, AProgramFailsIfAnExemptionExceedsItsBound) {
+    Exemption lucky("lucky escapes", 10);
+    const auto program = [&](const char* seeds, uint64_t escapes) {
+        const std::vector<const char*> arguments{"some_sim", "--seeds", seeds};
+        return run_program(
+            "some_sim", static_cast<int>(arguments.size()), arguments.data(),
+            [&](uint64_t seed, bool) -> std::optional<std::string> {
+                if (seed <= escapes) lucky.apply();
+                return std::nullopt;
+            },
+            [] { return std::vector<Total>{}; });
+    };
+    testing::internal::CaptureStdout();
+    EXPECT_EQ(program("1..20", 10), 0);
+    EXPECT_THAT(testing::internal::GetCapturedStdout(),
+                testing::StartsWith("exempt: 10 lucky escapes (at most 10)\n"));
+    EXPECT_EQ(program("1..20", 11), 1);
+    EXPECT_EQ(program("1..2000", 20), 0);
+    EXPECT_EQ(program("1..2000", 21), 1);
 }
 
 }  // namespace

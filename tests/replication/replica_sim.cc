@@ -7,7 +7,6 @@
 int main(int argc, char** argv) {
     using replica::sim::Simulation;
     Simulation::Totals all;
-    auto exemptions = replica::sim::kExemptions;
     const auto run = [&](uint64_t seed, bool trace) {
         Simulation simulation(seed, trace);
         auto what = simulation.run();
@@ -33,33 +32,30 @@ int main(int argc, char** argv) {
         all.drains += t.drains;
         all.unregistrations += t.unregistrations;
         all.edited_files += t.edited_files;
-        for (size_t i = 0; i < exemptions.size(); ++i) exemptions[i].count += t.exemptions[i];
         return what;
     };
     const auto totals = [&] {
-        std::vector<base::sim::Total> out{{all.simulated_ms / 60'000, "simulated minutes"},
-                                          {all.events, "events"},
-                                          {all.decisions, "decisions"},
-                                          {all.elections, "elections"},
-                                          {all.recoveries, "of them by logs"},
-                                          {all.unclean, "of them unclean"},
-                                          {all.losses, "with a loss"},
-                                          {all.acks, "acknowledged"},
-                                          {all.committed, "committed"},
-                                          {all.unregistrations, "unregistrations"},
-                                          {all.edited_files, "edited files"},
-                                          {all.cuts, "cuts of logs"},
-                                          {all.crashes, "crashes"},
-                                          {all.blackouts, "blackouts"},
-                                          {all.wipes, "lost disks"},
-                                          {all.harms, "damaged or old disks"},
-                                          {all.drills, "drills"},
-                                          {all.moves, "moves"},
-                                          {all.rots, "damaged ranges"},
-                                          {all.fills, "full disks"},
-                                          {all.drains, "drains"}};
-        out.insert(out.end(), exemptions.begin(), exemptions.end());
-        return out;
+        return std::vector<base::sim::Total>{{all.simulated_ms / 60'000, "simulated minutes"},
+                                             {all.events, "events"},
+                                             {all.decisions, "decisions"},
+                                             {all.elections, "elections"},
+                                             {all.recoveries, "of them by logs"},
+                                             {all.unclean, "of them unclean"},
+                                             {all.losses, "with a loss"},
+                                             {all.acks, "acknowledged"},
+                                             {all.committed, "committed"},
+                                             {all.unregistrations, "unregistrations"},
+                                             {all.edited_files, "edited files"},
+                                             {all.cuts, "cuts of logs"},
+                                             {all.crashes, "crashes"},
+                                             {all.blackouts, "blackouts"},
+                                             {all.wipes, "lost disks"},
+                                             {all.harms, "damaged or old disks"},
+                                             {all.drills, "drills"},
+                                             {all.moves, "moves"},
+                                             {all.rots, "damaged ranges"},
+                                             {all.fills, "full disks"},
+                                             {all.drains, "drains"}};
     };
     return base::sim::run_program("replica_sim", argc, argv, run, totals);
 }

@@ -1,31 +1,20 @@
+// The exemptions from the invariants of a replicated partition.
 #pragma once
-#include <array>
-#include <cstdint>
+#include "base/sim/exemption.h"
 
-#include "base/sim/seeds.h"
+namespace replica::sim::exempt {
 
-namespace replica::sim {
+using base::sim::Exemption;
 
-/// A reason to accept what an invariant would otherwise report.
-enum class Exemption : uint8_t {
-    two_damaged,
-    single_copy,
-    unnoticed_damage,
-    damaged_after_report,
-    deletion_forgotten,
-    replaced_after_ack,
-};
+inline Exemption two_damaged("losses with two damaged disks", 5);
+inline Exemption single_copy("losses of a single copy", 5);
+inline Exemption unnoticed_damage("losses by unnoticed damage", 5);
+inline Exemption damaged_after_report("losses by damage after the log report", 5);
+inline Exemption damaged_last_leader("losses by a damaged last leader, without log reports", 5);
+inline Exemption only_replica("losses of an only replica", 5);
+inline Exemption deposed_uncleanly("acknowledgements by a leader that an unclean election deposed",
+                                   60);
+inline Exemption deletion_forgotten("returns of deleted records", 2);
+inline Exemption replaced_after_ack("commits on replaced logs", 2);
 
-/// By Exemption, with the bound for 1,000 seeds.
-inline constexpr auto kExemptions = std::to_array<base::sim::Total>({
-    {0, "exempt losses with two damaged disks", 5},
-    {0, "exempt losses of a single copy", 5},
-    {0, "exempt losses by unnoticed damage", 5},
-    {0, "exempt losses by damage after the log report", 5},
-    {0, "exempt returns of deleted records", 2},
-    {0, "exempt commits on replaced logs", 2},
-});
-
-using ExemptionCounts = std::array<uint64_t, kExemptions.size()>;
-
-}  // namespace replica::sim
+}  // namespace replica::sim::exempt

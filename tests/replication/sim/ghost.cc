@@ -5,6 +5,7 @@
 
 #include "base/contains.h"
 #include "metadata/partition_state.h"
+#include "tests/replication/sim/exemptions.h"
 
 namespace replica::sim {
 
@@ -82,14 +83,16 @@ void Ghost::lead_uncleanly(BrokerId id) {
     deleted_ = 0;
     const Offset has = safely(node);
     if (has >= last()) return;
-    if (durable_ && !node.damaged && !metadata_.unclean_elections())
-        fail("the last leader, " + name(id) + ", lost what was on its disk");
+    if (durable_ && !metadata_.unclean_elections()) {
+        if (node.damaged) exempt::damaged_last_leader.apply();
+        else fail("the last leader, " + name(id) + ", lost what was on its disk");
+    }
     lose_all_but(has, node);
 }
 
-/// Whether more has gone wrong than an election by logs is to withstand.
-std::optional<Exemption> Ghost::beyond_the_promise(const Node& leader, bool safe) const {
-    if (leader.damaged) return Exemption::damaged_after_report;
+/// Null unless more has gone wrong than an election by logs is to withstand.
+base::sim::Exemption* Ghost::beyond_the_promise(const Node& leader, bool safe) const {
+    if (leader.damaged) return &exempt::damaged_after_report;
     const auto& row = metadata_.row();
     int harmed = 0;
     bool unnoticed = false, behind = false, complete_one_runs = false;
@@ -110,11 +113,11 @@ std::optional<Exemption> Ghost::beyond_the_promise(const Node& leader, bool safe
     }
     const bool any_blank =
         std::ranges::any_of(row.replicas, [this](BrokerId id) { return nodes_.at(id).blank; });
-    if (harmed >= 2 || (harmed == 1 && any_blank && safe)) return Exemption::two_damaged;
-    if (harmed == 1 && single_copy_) return Exemption::single_copy;
+    if (harmed >= 2 || (harmed == 1 && any_blank && safe)) return &exempt::two_damaged;
+    if (harmed == 1 && single_copy_) return &exempt::single_copy;
     // One replica was behind, one is damaged without knowing it, and the third is away.
-    if (safe && unnoticed && behind && !complete_one_runs) return Exemption::unnoticed_damage;
-    return std::nullopt;
+    if (safe && unnoticed && behind && !complete_one_runs) return &exempt::unnoticed_damage;
+    return nullptr;
 }
 
 bool Ghost::is_fully_replicated() const {
@@ -137,7 +140,7 @@ void Ghost::lead_by_logs(const metadata::Partition& before, BrokerId id, bool sa
     const bool loses = safely(node) < last();
     if (!safe && !accepted && !any_harm) fail("24: an unclean election, though no disk is damaged");
     if (loses && !accepted) {
-        if (const auto reason = beyond_the_promise(node, safe)) exempt(*reason);
+        if (auto* reason = beyond_the_promise(node, safe)) reason->apply();
         else
             fail("24: " + name(id) + " is elected with " + std::to_string(safely(node)) + " of " +
                  std::to_string(last()) + " committed");
@@ -149,7 +152,7 @@ void Ghost::lead_by_logs(const metadata::Partition& before, BrokerId id, bool sa
                    !nodes_.at(other).harmed;
         });
     const bool revives = safe && witnesses < 2 && node.log && node.log->start() < deleted_;
-    if (revives) exempt(Exemption::deletion_forgotten);
+    if (revives) exempt::deletion_forgotten.apply();
     if (revives || !safe) deleted_ = 0;
     single_copy_ = single_copy_ || !safe;
     // Its log may also have more than was committed: what an unclean election had lost.
@@ -193,8 +196,10 @@ void Ghost::enrolled(BrokerId id, bool clean) {
     node.damaged = false;
     const auto& row = metadata_.row();
     // Of an only replica nobody holds more.
-    if (row.replicas.size() == 1 && row.replicas[0] == id && safely(node) < last())
+    if (row.replicas.size() == 1 && row.replicas[0] == id && safely(node) < last()) {
+        exempt::only_replica.apply();
         lose_all_but(safely(node), node);
+    }
     if (!base::contains(row.replicas, id)) return;
     if (base::contains(row.isr, id) || row.leader == id) fail("7: a new process is in the ISR");
     if (!clean && row.replicas.size() > 1 && base::contains(row.elr, id))
@@ -261,7 +266,7 @@ void Ghost::advanced(Node& node) {
         if (core.epoch() < member.dropped) continue;
         if (unknown_to(node, member)) continue;
         if (member.damaged || safely(member) >= to) continue;
-        if (lost_with_replaced_log(member, to)) exempt(Exemption::replaced_after_ack);
+        if (lost_with_replaced_log(member, to)) exempt::replaced_after_ack.apply();
         else
             fail("5: " + std::to_string(to) + " is committed by " + name(node.id) + ", but " +
                  name(id) + " of its ISR has " + std::to_string(safely(member)));
@@ -271,11 +276,13 @@ void Ghost::advanced(Node& node) {
 void Ghost::acknowledged(const Node& node, const Waiting& produce) {
     ++acks;
     acknowledged_.emplace(produce.offset, produce.record);
-    if (node.core->epoch() < unclean_epoch_) return;
+    const bool deposed = node.core->epoch() < unclean_epoch_;
     if (produce.offset >= last() ||
-        !matches(produce.record, committed_[static_cast<size_t>(produce.offset)]))
+        !matches(produce.record, committed_[static_cast<size_t>(produce.offset)])) {
+        if (deposed) return exempt::deposed_uncleanly.apply();
         return fail("15: " + name(node.id) + " acknowledges what is not committed");
-    if (!durable_) return;
+    }
+    if (deposed || !durable_) return;
     int disks = 0;
     for (const auto& [id, other] : nodes_) disks += safely(other) > produce.offset ? 1 : 0;
     for (const auto& [id, other] : nodes_)

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/replication/sim/exemptions.h"
+#include "base/sim/exemption.h"
 #include "tests/replication/sim/metadata.h"
 #include "tests/replication/sim/node.h"
 
@@ -58,14 +58,12 @@ class Ghost {
     void check();
 
     uint64_t elections = 0, unclean = 0, recoveries = 0, acks = 0, losses = 0, truncations = 0;
-    ExemptionCounts exemptions = {};
 
   private:
     void check_row(const metadata::Partition& before, const metadata::Partition& now);
     void lead_uncleanly(BrokerId);
     void lead_by_logs(const metadata::Partition& before, BrokerId, bool safe);
-    std::optional<Exemption> beyond_the_promise(const Node& leader, bool safe) const;
-    void exempt(Exemption reason) { ++exemptions[static_cast<size_t>(reason)]; }
+    base::sim::Exemption* beyond_the_promise(const Node& leader, bool safe) const;
     bool is_fully_replicated() const;
     void check_set_aside(const Node&, const Cut&);
     void lose_all_but(Offset end, const Node& leader);

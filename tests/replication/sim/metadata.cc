@@ -22,13 +22,14 @@ namespace {
 const std::string kTopic = "t";
 }
 
-Metadata::Metadata(const Rules& rules) : sessions_({.session_ms = rules.session_ms}) {
+Metadata::Metadata(const Rules& rules)
+    : reports_files_(rules.node_files), sessions_({.session_ms = rules.session_ms}) {
     images_.push_back(controller_.image());
+    const int16_t level = rules.log_reports
+                              ? metadata::founding_levels({}).at(metadata::kMetadataVersion)
+                              : metadata::kLevelWithRecovery;
     commit({metadata::cluster_record("simulated"),
-            metadata::feature_record(metadata::kMetadataVersion,
-                                     rules.node_files    ? metadata::kLevelWithSafeguards
-                                     : rules.log_reports ? metadata::kLevelWithLogReports
-                                                         : metadata::kLevelWithRecovery)});
+            metadata::feature_record(metadata::kMetadataVersion, level)});
     sessions_.begin(0);
     // Whoever is asked for at first; the processes register under their own names.
     for (int32_t id = 0; id < rules.brokers; ++id) {
@@ -80,8 +81,9 @@ Assignment Metadata::assignment(BrokerId id, int64_t index) const {
 }
 
 std::optional<int64_t> Metadata::enroll(BrokerId id, const Process& process, InstantMs now) {
-    commit(controller::report_file(state(), id, {process.directory, true, files_.at(id)},
-                                   [](BrokerId, const auto&) { return true; }));
+    if (reports_files_)
+        commit(controller::report_file(state(), id, {process.directory, true, files_.at(id)},
+                                       [](BrokerId, const auto&) { return true; }));
     metadata::Broker broker;
     broker.id = id;
     broker.incarnation = process.incarnation;

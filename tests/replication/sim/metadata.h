@@ -23,8 +23,8 @@ class Metadata {
         int min_isr = 2;
         bool unclean = false;  // elections of whoever is alive
         InstantMs session_ms = 300;
-        bool log_reports = false;  // metadata.version 7
-        bool node_files = false;   // metadata.version 13; min_isr is in the brokers' files
+        bool log_reports = false;  // the metadata.version of a new cluster; otherwise 2
+        bool node_files = false;   // min_isr is in the brokers' files, which they report
     };
     explicit Metadata(const Rules&);
 
@@ -92,6 +92,7 @@ class Metadata {
         return std::move(d.response);
     }
 
+    const bool reports_files_;
     config::Configs static_configs_;  // of the dedicated controller
     std::map<BrokerId, config::Configs> files_;
     controller::Controller controller_{metadata::Image::empty()};

@@ -281,7 +281,6 @@ Simulation::Totals Simulation::totals() {
     totals_.committed = static_cast<uint64_t>(ghost.last());
     totals_.cuts = ghost.truncations;
     totals_.losses = ghost.losses;
-    totals_.exemptions = ghost.exemptions;
     return totals_;
 }
 

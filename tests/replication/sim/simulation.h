@@ -27,7 +27,6 @@ class Simulation {
                  committed = 0, cuts = 0, crashes = 0, blackouts = 0, wipes = 0, moves = 0,
                  losses = 0, rots = 0, fills = 0, drains = 0, recoveries = 0, harms = 0, drills = 0;
         uint64_t unregistrations = 0, edited_files = 0;
-        ExemptionCounts exemptions = {};
     };
     Simulation(uint64_t seed, bool trace);
 
