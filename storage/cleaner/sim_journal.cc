@@ -38,8 +38,9 @@ bool CleaningSim::open_journal() {
     Store* const rows = fault_ == Fault::recovery_point_lost ? store_view_.get() : store_.get();
     const auto directory_of = [](const auto&) { return std::string("data/topic-0"); };
     // Small enough to wrap around every few syncs.
-    auto opened = open_prepared({"data", {disk_view_.get(), rows, directory_of}, ++writer_id_},
-                                14 * journal::block_bytes);
+    auto opened =
+        open_prepared(undamaged_place({disk_view_.get(), rows, directory_of}, ++writer_id_),
+                      14 * journal::block_bytes);
     if (opened.ok()) {
         journal_ = *std::move(opened);
         return true;

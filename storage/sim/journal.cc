@@ -1,7 +1,19 @@
 // The simulated process's use of its journal, and of whole-disk syncs.
+#include "base/sim/exemption.h"
 #include "storage/sim/log_sim.h"
 
 namespace storage {
+
+namespace {
+
+base::sim::Exemption torn_frame("losses that a journal reports after a failed write", 5);
+
+}  // namespace
+
+base::Status accept_torn_frame(const std::string& /*why*/) {
+    torn_frame.apply();
+    return base::ok();
+}
 
 void LogSim::write_back() {
     trace_.emplace_back("write back");
@@ -11,18 +23,15 @@ void LogSim::write_back() {
 bool LogSim::open_journal() {
     if (mutant_ == Mutant::journal_lost) disk_->remove("data/journal").IgnoreError();
     const auto directory_of = [](const auto&) { return std::string("data/topic-0"); };
-    Journal::Place place{"data", {disk_.get(), store_.get(), directory_of}, ++lives_};
+    Journal::Place place = undamaged_place({disk_.get(), store_.get(), directory_of}, ++lives_);
     // That mutant is there to prove that the checks notice missing records.
     place.was_used = mutant_ != Mutant::journal_lost;
-    if (!writes_fail_)
-        place.on_loss = [](const std::string& why) {
-            return base::internal("no damage, yet " + why);
-        };
+    if (writes_fail_) place.on_loss = accept_torn_frame;
     // Small enough to wrap around every few syncs.
     auto opened = open_prepared(place, 12 * journal::block_bytes);
     if (opened.ok()) {
         journal_ = *std::move(opened);
-        journal_failed_ = false;
+        journal_failed_ = writes_fail_ = false;
         return true;
     }
     if (absl::IsUnavailable(opened.status())) {

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/sim/exemption.h"
 #include "base/sim/seed_tests.h"
 #include "io/deferred_writer.h"
 #include "io/disk_view.h"
@@ -24,6 +25,8 @@ namespace storage {
 namespace {
 
 constexpr int shared_steps = 120;
+
+base::sim::Exemption zeros_of_failed_sync("logs that are incomplete after a failed sync", 5);
 
 /// A journal file that drops forget entries, and so misses truncations.
 class ForgetDroppingFile final : public io::FileView {
@@ -268,7 +271,7 @@ class SharedJournalSim {
             if (!logs_[i].log) return crash(true);
             check(i, all);
         }
-        syncs_fail_ = false;
+        writes_fail_ = syncs_fail_ = false;
     }
 
     base::Status open_journal() {
@@ -277,12 +280,9 @@ class SharedJournalSim {
         const bool has_volumes = !removes_journal || below(2) == 0;
         deferring_disk_ = std::make_unique<io::DeferringDisk>(*disk_);
         disk_view_ = std::make_unique<FaultyDisk>(*deferring_disk_, fault_, has_volumes);
-        Journal::Place place{"data", {disk_view_.get(), &*store_, directory_of}, ++writer_id_};
-        place.was_used = true;
-        if (!writes_fail_)
-            place.on_loss = [](const std::string& why) {
-                return base::internal("no damage, yet " + why);
-            };
+        Journal::Place place =
+            undamaged_place({disk_view_.get(), &*store_, directory_of}, ++writer_id_);
+        if (writes_fail_) place.on_loss = accept_torn_frame;
         constexpr uint64_t bytes = 14 * journal::block_bytes;
         if (removes_journal) return Journal::remove(place, bytes);
         ASSIGN_OR_RETURN(journal_, open_prepared(place, bytes));
@@ -293,8 +293,10 @@ class SharedJournalSim {
         SimLog& entry = logs_[i];
         // A failed sync leaves zeros, and an append to the same sector makes them look like
         // corruption. Such a log must still have every acknowledged record.
-        if (entry.log->incomplete() && !syncs_fail_)
-            return fail("log " + std::to_string(i) + " is incomplete");
+        if (entry.log->incomplete()) {
+            if (!syncs_fail_) return fail("log " + std::to_string(i) + " is incomplete");
+            zeros_of_failed_sync.apply();
+        }
         entry.log->mark_complete();
         const auto end = static_cast<size_t>(entry.log->end());
         const size_t lowest = all ? entry.batches.size() : entry.acked;
@@ -325,8 +327,8 @@ class SharedJournalSim {
     int step_ = 0;
     bool failing_ = false;        // a disk fault or power loss is scheduled
     bool older_version_ = false;  // the next start is of a release without a journal
-    bool writes_fail_ = false;    // a failed write can stop within a sector, unlike a crash
-    bool syncs_fail_ = false;     // since the last start
+    bool writes_fail_ = false;    // since the last start
+    bool syncs_fail_ = false;     // likewise
     std::string failure_;
 };
 

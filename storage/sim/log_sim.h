@@ -80,6 +80,9 @@ inline constexpr base::ProducerId first_transactional{4};
 /// The bytes of a read; nothing if they can't be had.
 base::Bytes content(const LogRead&);
 
+/// Journal::Place::on_loss after a failed write, which can stop within a sector, as no crash does.
+base::Status accept_torn_frame(const std::string& why);
+
 /// One log on a disk and a store in memory, under a random schedule of everything that may happen
 /// to it. The seed decides all of it.
 class LogSim {
@@ -149,7 +152,7 @@ class LogSim {
     uint64_t lives_ = 0;
     std::unique_ptr<Journal> journal_;  // null: none
     bool journal_failed_ = false;       // in a write-back: the next sync tells the log
-    /// A write to the journal was made to fail. It can stop within a sector, as no crash does.
+    /// A write to the journal was made to fail since it was last opened.
     bool writes_fail_ = false;
     std::unique_ptr<Log> log_;
     LogConfig config_;
