@@ -2,12 +2,19 @@
 
 #include <algorithm>
 
+#include "base/sim/exemption.h"
+
 namespace share::sim {
 
 namespace {
 
 /// The longest pause of a share partition after failed writes.
 constexpr base::InstantMs max_retry_delay_ms = 5000;
+
+// The settings may change between a record's deliveries and its end.
+base::sim::Exemption former_limit("records given up under a former delivery limit", 60);
+base::sim::Exemption former_backoff("early redeliveries around a change of the backoff", 110);
+base::sim::Exemption former_dead_letters("records archived while dead letters were turned on", 30);
 
 template <class T>
 T& grown_to(std::vector<T>& by_offset, base::Offset offset) {
@@ -30,9 +37,15 @@ Ghost::History& Ghost::history(int32_t state_epoch, base::Offset offset) {
 
 void Ghost::configured(const config::ShareGroupSettings& settings) {
     settings_ = settings;
-    min_delivery_limit_ = std::min(min_delivery_limit_, settings.delivery_count_limit);
-    always_dead_letters_ = always_dead_letters_ && !settings.dead_letter_topic.empty();
-    always_pauses_ = always_pauses_ && settings.redelivery_backoff_ms > 0;
+    for (auto& [state_epoch, generation] : generations_)
+        for (History& record : generation.records)
+            if (record.deliveries > 0) note_settings(record);
+}
+
+void Ghost::note_settings(History& record) const {
+    record.min_delivery_limit = std::min(record.min_delivery_limit, settings_.delivery_count_limit);
+    record.always_dead_letters = record.always_dead_letters && !settings_.dead_letter_topic.empty();
+    record.always_pauses = record.always_pauses && settings_.redelivery_backoff_ms > 0;
 }
 
 Ghost::Tenure Ghost::loaded(base::LeaderEpoch epoch, int32_t state_epoch,
@@ -69,8 +82,11 @@ void Ghost::delivered(Tenure& tenure, base::Offset offset, int16_t count, std::s
     auto& lock = grown_to(tenure.locks, offset);
     auto& record = history(tenure.state_epoch, offset);
     if (!lock.member.empty()) violate("a record has two holders", offset);
-    if (world_.now() < lock.paused_until && always_pauses_)
-        violate("delivered again before the end of the backoff", offset);
+    note_settings(record);
+    if (world_.now() < lock.paused_until) {
+        if (record.always_pauses) violate("delivered again before the end of the backoff", offset);
+        else former_backoff.apply();
+    }
     if (record.finished_by && *record.finished_by <= tenure.rank)
         violate("delivered again after a confirmed accept or reject", offset);
     if (count > settings_.delivery_count_limit) violate("delivered beyond the limit", offset);
@@ -164,13 +180,16 @@ void Ghost::write_done(Tenure& tenure, const StateWrite& write, bool succeeded) 
 
 // -------------------------------------------------------------------------------------- states
 
-bool Ghost::is_undeliverable(const History& record) const {
-    return record.rejected || record.max_count >= min_delivery_limit_;
+void Ghost::check_undeliverable(const History& record, const std::string& rule,
+                                base::Offset offset) {
+    if (record.rejected || record.max_count >= settings_.delivery_count_limit) return;
+    if (record.max_count >= record.min_delivery_limit) former_limit.apply();
+    else violate(rule, offset);
 }
 
 void Ghost::dead_lettered(const Tenure& tenure, base::Offset offset) {
     auto& record = history(tenure.state_epoch, offset);
-    if (!is_undeliverable(record)) violate("a dead letter for a deliverable record", offset);
+    check_undeliverable(record, "a dead letter for a deliverable record", offset);
     record.dead_lettered = true;
 }
 
@@ -196,11 +215,13 @@ void Ghost::inspect(Tenure& tenure, const SharePartition& partition, size_t writ
 void Ghost::check_finished(int32_t state_epoch, base::Offset first, base::Offset last) {
     if (last >= topic_.end()) return violate("finished a record that is not there", last);
     for (auto offset = std::max(first, topic_.start); offset <= last; ++offset) {
-        const auto& record = history(state_epoch, offset);
-        if (record.accepted || !topic_.batch_of(offset).deliverable) continue;
-        if (!is_undeliverable(record)) violate("a record is lost", offset);
-        if (always_dead_letters_ && !record.dead_lettered)
-            violate("archived without its dead letter", offset);
+        auto& record = history(state_epoch, offset);
+        if (record.accepted || record.archived || !topic_.batch_of(offset).deliverable) continue;
+        record.archived = true;
+        check_undeliverable(record, "a record is lost", offset);
+        if (record.dead_lettered || settings_.dead_letter_topic.empty()) continue;
+        if (record.always_dead_letters) violate("archived without its dead letter", offset);
+        else former_dead_letters.apply();
     }
 }
 

@@ -67,6 +67,11 @@ class Ghost {
         bool accepted = false;  // or acknowledged as a gap; confirmed or not
         bool rejected = false;
         bool dead_lettered = false;
+        bool archived = false;  // in the stored state, which was checked then
+        /// Of the settings since its first delivery, any of which may have decided its fate.
+        int32_t min_delivery_limit = INT32_MAX;
+        bool always_dead_letters = true;
+        bool always_pauses = true;
         std::optional<Rank> last_delivered_by;
         std::optional<Rank> finished_by;  // confirmed an accept, gap or reject
         /// The tenures that confirmed a release, with the delivery count.
@@ -83,15 +88,13 @@ class Ghost {
     void delivered(Tenure&, base::Offset, int16_t count, std::string_view member);
     bool holds(Tenure&, const std::string& member, base::Offset) const;
     void confirm(const Tenure&, base::Offset, AcknowledgeType);
-    bool is_undeliverable(const History&) const;
+    void note_settings(History&) const;
+    void check_undeliverable(const History&, const std::string& rule, base::Offset);
     void check_finished(int32_t state_epoch, base::Offset first, base::Offset last);
 
     const World& world_;
     const Topic& topic_;
     config::ShareGroupSettings settings_;
-    int32_t min_delivery_limit_ = INT32_MAX;
-    bool always_dead_letters_ = true;
-    bool always_pauses_ = true;
     uint64_t tenures_ = 0;
     std::map<int32_t, Generation> generations_;  // by state epoch
     std::optional<std::string> violation_;
