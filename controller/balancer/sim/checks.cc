@@ -2,6 +2,7 @@
 #include <set>
 
 #include "base/contains.h"
+#include "base/sim/exemption.h"
 #include "controller/balancer/sim/simulation.h"
 #include "metadata/broker_flags.h"
 #include "metadata/partition_state.h"
@@ -16,6 +17,10 @@ using metadata::MoveReason;
 namespace {
 
 using Counts = std::map<BrokerId, int64_t>;
+
+base::sim::Exemption outage_after_plan(
+    "repairs during a mass outage that may have begun after the plan", 5);
+base::sim::Exemption size_unknown("moves that fill a disk while reports are missing", 60);
 
 int64_t spread_of(const Counts& counts) {
     const auto [min, max] = std::ranges::minmax_element(counts, {}, &Counts::value_type::second);
@@ -106,7 +111,9 @@ void Simulation::check_reason(const metadata::Image& before, const base::TopicPa
         case MoveReason::broker_dead:
             if (from.up || now_ - from.down_since < failure_timeout_ms)
                 fail("replaces a broker before the failure timeout");
-            if (!faulty_ && is_mass_outage()) fail("copies during a mass outage");
+            if (!is_mass_outage()) return;
+            if (faulty_) outage_after_plan.apply();
+            else fail("copies during a mass outage");
             return;
         case MoveReason::replica_offline:
             if (!old.is_offline(move.from)) fail("replaces a log that is not offline");
@@ -161,12 +168,14 @@ void Simulation::check_target(const metadata::Image& before, const base::TopicPa
     });
     if (incoming > max_moves_)
         fail(broker + " copies " + std::to_string(incoming) + " replicas at a time");
-    // The size of a partition is known only from a broker that is up.
-    if (informed_ && all_led && usage(move.to) > 0.9501) fail("overfills " + broker);
+    const bool overfills = usage(move.to) > 0.9501;
     const bool roomy_source = usage(move.from) < 0.69;
-    if (informed_ && all_led && !metadata::is_repair(move.reason) && roomy_source &&
-        usage(move.to) > 0.7501)
-        fail("fills " + broker + " only to even out the load");
+    const bool needless =
+        !metadata::is_repair(move.reason) && roomy_source && usage(move.to) > 0.7501;
+    if (!overfills && !needless) return;
+    // The size of a partition is known only from a broker that is up.
+    if (!informed_ || !all_led) size_unknown.apply();
+    else fail(overfills ? "overfills " + broker : "fills " + broker + " only to even out the load");
 }
 
 /// No replica stays on a dead or leaving broker unless that is impossible, and then a stall says
