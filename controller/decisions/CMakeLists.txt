@@ -1,12 +1,12 @@
 moldau_library(decisions
     SOURCES
-        acls.cc brokers.cc client_quotas.cc configs.cc controller.cc elections.cc elections_request.cc features.cc
+        acls.cc client_quotas.cc configs.cc controller.cc elections.cc elections_request.cc features.cc
         link_deletions.cc liveness.cc log_reports.cc mutation_quotas.cc names.cc partitions.cc placement.cc
         reassignments.cc rebalance.cc registry_topic.cc scram_users.cc security.cc tokens.cc topics.cc
-        clocks.cc shared_defaults.cc
+        clocks.cc
         deleted_topics.cc recovery.cc
-    # election_mutants_test links a mutated copy instead.
-    APART log_election.cc
+    # election_mutants_test links mutated copies instead.
+    APART brokers.cc log_election.cc shared_defaults.cc
     DEPS base identity proto kafka metadata rights)
 
 # Apart from the others, as links_sim has a mutated copy instead.

@@ -1,6 +1,7 @@
-# The same simulation, with faults in the controller's election by logs. The mutated copy replaces the library's, which
-# is a separate object file.
-moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/controller/decisions controller log_election.cc)
+# The same simulation, with faults in the controller's elections and their inputs. The mutated copies replace the
+# library's, which are separate object files.
+moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/controller/decisions controller
+    brokers.cc log_election.cc shared_defaults.cc)
 moldau_test(election_mutants_test
     SOURCES ../mutants/mutants_test.cc ${mutated}
     DEPS replica replica_sim_parts sim_tests
