@@ -8,6 +8,7 @@
 #include "controller/decisions/rebalance.h"
 #include "controller/decisions/security.h"
 #include "controller/decisions/tokens.h"
+#include "controller/raft/node_options.h"
 #include "controller/service/access_events.h"
 #include "metadata/records.h"
 #include "security/identity/scram.h"
@@ -85,10 +86,10 @@ Service::Core::Core(io::Shards& shards, io::Shard& home, quorum::LogStore::Opene
     if (!options_.now) options_.now = [] { return io::monotonic_clock(); };
     if (!options_.wall_clock) options_.wall_clock = [] { return io::wall_clock(); };
     quorum::Quorum::Options q;
+    q.raft = raft::node_options();
     q.raft.cluster = raft_cluster_;
     q.raft.heartbeat_ticks = options_.heartbeat_ticks;
     q.raft.election_ticks = options_.election_ticks;
-    q.raft.eager_start = true;
     q.tick = options_.tick;
     q.snapshot_bytes = options_.snapshot_bytes;
     q.seed = options_.draw();

@@ -1,6 +1,9 @@
 #include "controller/raft/sim/simulation.h"
 
 #include <algorithm>
+#include <array>
+
+#include "controller/raft/node_options.h"
 
 namespace raft::sim {
 
@@ -10,15 +13,17 @@ constexpr int64_t kUnrest = 3'500;  // so long everything fails
 constexpr int64_t kToLead = 2'000;
 constexpr int64_t kToCommit = 20'000;
 constexpr int64_t kToSettle = 60'000;
+/// These have found bugs, and keep the schedules that did.
+constexpr std::array<uint64_t, 3> kSeedsWithoutEagerStart{10159, 17404, 421820};
 }  // namespace
 
 Simulation::Simulation(uint64_t seed, bool trace)
     : with_alarms_(seed >= kSeedsWithAlarms),
       with_promises_(seed >= kSeedsWithPromises),
       world_(seed, trace) {
-    Options options;
+    Options options = node_options();
     options.election_ticks = kElectionTicks;
-    options.eager_start = seed >= kSeedsWithEagerStart;
+    if (std::ranges::count(kSeedsWithoutEagerStart, seed) > 0) options.eager_start = false;
     draw_knobs(options);
     Cluster::Outside outside;
     outside.send = [this](Message m) { send(std::move(m)); };

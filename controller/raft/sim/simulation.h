@@ -37,7 +37,6 @@ class Simulation {
     /// Seeds from here on draw more knobs; those before keep their schedules.
     static constexpr uint64_t kSeedsWithAlarms = 1 << 18;
     static constexpr uint64_t kSeedsWithPromises = 1 << 19;
-    static constexpr uint64_t kSeedsWithEagerStart = 1 << 20;
     void draw_knobs(Options&);
     void tell_gone(const Member&);
     bool until(int64_t time);
