@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "base/sim/exemption.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/testing.h"
@@ -16,6 +17,8 @@ namespace {
 using base::BrokerId;
 using metadata::kNoBroker;
 using metadata::Partition;
+
+base::sim::Exemption only_replica("losses of an only replica", 1400);
 
 }  // namespace
 
@@ -196,12 +199,12 @@ void DecisionsSim::check_data(const Partition& p, Data& data) {
             // The controller can't know yet of a crash that it was not told of.
             const Process& process = processes_[id];
             const bool told = !process.crashed || id == unclean_;
-            // Where there is no other copy, what it lost is lost.
-            if (told && p.replicas.size() == 1)
-                data.acknowledged = std::min(data.acknowledged, data.has[id]);
-            if (told && data.has[id] < data.acknowledged)
-                wrong("broker " + std::to_string(id.value) +
-                      " lacks what was acknowledged, but is in the ISR or the ELR");
+            if (!told || data.has[id] >= data.acknowledged) continue;
+            if (p.replicas.size() > 1)
+                return wrong("broker " + std::to_string(id.value) +
+                             " lacks what was acknowledged, but is in the ISR or the ELR");
+            only_replica.apply();
+            data.acknowledged = data.has[id];
         }
     }
 }
