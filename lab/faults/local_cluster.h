@@ -1,6 +1,7 @@
 #pragma once
 #include <sys/types.h>
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <random>
@@ -55,9 +56,14 @@ class LocalCluster : public Target {
     std::optional<bool> has_hit_fault(FaultAction, int32_t broker) const override;
     bool is_led() const override;
     base::Result<bool> is_settled(bool in_sync) override;
+    std::string unsettled() const override { return unsettled_; }
     base::Result<std::vector<Data>> end() override;
 
   private:
+    /// Of one check of the cluster's state. On a busy machine the load leaves little CPU time for
+    /// it, and a check that is cut short never succeeds, however often it is repeated.
+    static constexpr std::chrono::seconds check_timeout{15};
+
     LocalCluster(const std::string& path, const Setup& setup, base::Function<bool()> interrupted);
 
     base::Status dispatch(const ActionRequest&);
@@ -92,7 +98,7 @@ class LocalCluster : public Target {
     base::Status throttle(const ActionRequest&) const;
     base::Status send_burst(const ActionRequest&);
     size_t count_in_log(int32_t broker, std::string_view what) const;
-    bool is_healthy() const;
+    base::Status check_health() const;
 
     // In local_outage.cc.
     base::Status silence(const std::vector<int32_t>& brokers);
@@ -140,6 +146,7 @@ class LocalCluster : public Target {
     std::map<pid_t, int> exit_statuses_;  // from waitpid()
     std::mt19937_64 random_;
     cli::Common clients_;
+    std::string unsettled_;  // as of the last check
 };
 
 /// Finds the "disk" or "clock" shim: next to this program in a build tree, or else in the

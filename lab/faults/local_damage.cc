@@ -6,6 +6,7 @@
 #include <optional>
 #include <thread>
 
+#include "absl/strings/str_join.h"
 #include "base/bytes.h"
 #include "base/file.h"
 #include "cli/client/access.h"
@@ -181,20 +182,20 @@ base::Status LocalCluster::send_burst(const ActionRequest& request) {
 
 /// Checks every broker's view of all topics, including internal ones. A node that lost its disk may
 /// be in sync everywhere but not vote yet, and then the cluster can't spare another node.
-bool LocalCluster::is_healthy() const {
-    constexpr std::chrono::seconds timeout{2};
-    const auto access = cli::read_access(clients_.command_config);
-    const auto addresses = cli::parse_endpoints(clients_.bootstrap);
-    if (!access.ok() || !addresses.ok()) return false;
-    const cli::Survey seen = cli::survey(*addresses, *access, timeout);
-    auto client = cli::KafkaClient::connect(clients_, steady_clock::now() + timeout);
-    if (!client.ok()) return false;
-    cli::Health health = cli::health_of(seen, client->metadata(std::nullopt), {});
+base::Status LocalCluster::check_health() const {
+    ASSIGN_OR_RETURN(const auto access, cli::read_access(clients_.command_config));
+    ASSIGN_OR_RETURN(const auto addresses, cli::parse_endpoints(clients_.bootstrap));
+    const cli::Survey seen = cli::survey(addresses, access, check_timeout);
+    ASSIGN_OR_RETURN(auto client,
+                     cli::KafkaClient::connect(clients_, steady_clock::now() + check_timeout));
+    cli::Health health = cli::health_of(seen, client.metadata(std::nullopt), {});
     health.left = absent();  // a destroyed broker stays registered
-    if (health.state() != cli::State::healthy) return false;
-    const cli::Witness* best = seen.best();
-    return members_.size() == 1 ||
-           (best->quorum && std::ssize(best->quorum->voters) == setup_.voters);
+    if (health.state() != cli::State::healthy)
+        return base::unavailable(absl::StrJoin(health.problems(), "; "));
+    const auto& quorum = seen.best()->quorum;
+    if (members_.size() == 1 || (quorum && std::ssize(quorum->voters) == setup_.voters))
+        return base::ok();
+    return base::unavailable("a controller does not vote");
 }
 
 /// Acts like systemd or a kubelet: restarts a process that has exited, and kills one that fails
@@ -217,7 +218,9 @@ base::Result<bool> LocalCluster::is_settled(bool in_sync) {
     for (const auto& [broker, failures] : probe_failures_) RETURN_IF_ERROR(supervise(broker));
     for (const int32_t broker : ended())
         if (has_refused_damage(broker)) RETURN_IF_ERROR(start({broker}));
-    if (!in_sync || !is_healthy()) return false;
+    const base::Status health = in_sync ? check_health() : base::ok();
+    unsettled_ = base::message(health);
+    if (!in_sync || !health.ok()) return false;
     damaged_.clear();
     probe_failures_.clear();
     std::erase_if(may_end_, [&](int32_t broker) { return !faults_before_.contains(broker); });

@@ -54,8 +54,8 @@ base::Status LocalCluster::reconfigure(const std::vector<int32_t>& brokers) {
 }
 
 bool LocalCluster::is_named_as_misconfigured(int32_t broker) const {
-    constexpr std::chrono::seconds timeout{2};
-    auto client = cli::KafkaClient::connect(clients_, std::chrono::steady_clock::now() + timeout);
+    auto client =
+        cli::KafkaClient::connect(clients_, std::chrono::steady_clock::now() + check_timeout);
     if (!client.ok()) return false;
     const auto overview = cli::cluster_overview(*client);
     return overview.ok() &&

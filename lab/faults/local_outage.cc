@@ -96,7 +96,6 @@ bool LocalCluster::has_refused_damage(int32_t broker) const {
 }
 
 bool LocalCluster::is_led() const {
-    constexpr std::chrono::seconds timeout{2};
     std::vector<int32_t> running;
     cli::Common common = clients_;
     for (const cli::local::Member& one : members_) {
@@ -108,7 +107,8 @@ bool LocalCluster::is_led() const {
         common.bootstrap += "127.0.0.1:" + std::to_string(one.settings.port);
         running.push_back(one.folder.id());
     }
-    auto client = cli::KafkaClient::connect(common, std::chrono::steady_clock::now() + timeout);
+    auto client =
+        cli::KafkaClient::connect(common, std::chrono::steady_clock::now() + check_timeout);
     if (!client.ok()) return false;
     const auto metadata = client->metadata(std::nullopt);
     if (!metadata.ok()) return false;
