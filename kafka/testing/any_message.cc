@@ -3,6 +3,7 @@
 #include <concepts>
 #include <iterator>
 #include <random>
+#include <type_traits>
 
 #include "kafka/codec.h"
 #include "kafka/messages/all.h"
@@ -34,7 +35,9 @@ class Filler {
     }
 
     void fill(bool& v, bool) { v = draw(2) != 0; }
-    void fill(ErrorCode& v, bool) { v = static_cast<ErrorCode>(random_()); }
+    template <class E>
+    requires std::is_enum_v<E>
+    void fill(E& v, bool) { v = static_cast<E>(random_()); }
     template <std::integral I>
     void fill(I& v, bool) {
         v = static_cast<I>(number());
