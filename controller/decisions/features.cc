@@ -41,9 +41,6 @@ bool has_or_had_links(const metadata::Image& image) {
 /// cluster as it is; empty: they could.
 std::string needs_more_than(int16_t level, const State& state) {
     const auto at = " level " + std::to_string(level);
-    if (level < metadata::kLevelWithSafeguards && !state.image.deleted_topics().empty())
-        return "there are deleted topics, which" + at +
-               " can't keep: undelete or erase those of moldau topic list --deleted";
     if (level < metadata::kLevelWithLinks && has_or_had_links(state.image))
         return "there are links, or topics that links copied, which" + at + " can't record";
     if (level < metadata::kLevelWithSchemaRegistry) {
@@ -106,6 +103,10 @@ std::string needs_more_than(int16_t level, const State& state) {
             return "topic " + name + " may have been compacted, now or under an earlier " +
                    "cleanup.policy, which nodes of" + at + " can't copy";
     }
+    // Last, so that no topic is erased for a downgrade that is then refused for another reason.
+    if (level < metadata::kLevelWithSafeguards && !state.image.deleted_topics().empty())
+        return "there are deleted topics, which" + at +
+               " can't keep: undelete or erase those of moldau topic list --deleted";
     return {};
 }
 
