@@ -8,6 +8,7 @@
 #include "cli/cluster/balance.h"
 #include "cli/cluster/balance_view.h"
 #include "cli/cluster/brokers.h"
+#include "cli/partitions/elect.h"
 #include "config/balancer_options.h"
 #include "lab/cluster/placement.h"
 #include "lab/run/conductor.h"
@@ -128,7 +129,13 @@ base::Status Conductor::wait_until_balanced(double seconds) {
     RETURN_IF_ERROR(
         wait_for_balancer([&](const BalanceStatus& status) { return is_balanced(status, all()); },
                           seconds, "the cluster is not balanced"));
-    return wait_in_sync(seconds);
+    RETURN_IF_ERROR(wait_in_sync(seconds));
+    if (!runs_balancer()) return base::ok();
+    // The balancer evens out the preferred leaders. After a failover, which an overloaded machine
+    // causes too, the controller returns leadership to them only every five minutes.
+    return send_request([](cli::KafkaClient& client) {
+        return cli::elect_leaders(client, std::nullopt, cli::Election::preferred).status();
+    });
 }
 
 base::Status Conductor::set_balancer_mode(const char* mode) {

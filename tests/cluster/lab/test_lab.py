@@ -56,6 +56,12 @@ def test_nothing_is_lost(lab, tmp_path, path):
     assert not list((tmp_path / "tmp").iterdir())
 
 
+def test_leaders_are_balanced_after_a_failover(lab):
+    result, _ = lab("option balancer.settle.ms=1000\nload 1s\nkill the leader\nwait until it shows\nheal\n"
+                    "wait until balanced, at most 2m\nload 1s\nexpect leader spread <= 1\n", "--rate", 100)
+    assert result.code == OK, result
+
+
 def test_a_silent_broker_is_replaced_and_returns(lab):
     result, report = lab("imitations\nload 1s\nsilence the leader\nwait until it shows\nwait until led\nstart it\n"
                          "wait until led\nheal\nwait until in sync\nexpect lost = 0\n", "--rate", 300)
