@@ -81,6 +81,21 @@ TEST_F(ReturningReplicaTest, RestartsIfItHasPurgedMoreThanAnUncleanLeader) {
     EXPECT_TRUE(restarts(a));
 }
 
+TEST_F(ReturningReplicaTest, RestartsIfItIsEmptyAndStartsLaterThanAnUncleanLeader) {
+    auto a = returning();
+    a.start = a.end = a.synced = 5;
+    a.last_epoch = -1;
+    EXPECT_TRUE(accepts(a));
+    auto unclean = row(1, 2, {me, b});
+    unclean.row.recovery_epoch = 1;
+    core.assign(unclean, now);
+    a.session = ++session;
+    EXPECT_TRUE(restarts(a));
+    a.session = ++session;
+    a.start = a.end = a.synced = 0;
+    EXPECT_TRUE(accepts(a));
+}
+
 TEST_F(ReturningReplicaTest, RestartsIfItMayHaveDivergedBelowTheLeadersStart) {
     log.first = 9;
     auto a = returning();

@@ -15,6 +15,7 @@ inline Exemption only_replica("losses of an only replica", 5);
 inline Exemption deposed_uncleanly("acknowledgements by a leader that an unclean election deposed",
                                    60);
 inline Exemption deletion_forgotten("returns of deleted records", 2);
+inline Exemption lost_records_return("returns of lost records that a witness lacks", 2);
 inline Exemption replaced_after_ack("commits on replaced logs", 2);
 
 }  // namespace replica::sim::exempt

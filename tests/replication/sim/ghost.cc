@@ -172,6 +172,13 @@ void Ghost::lose_all_but(Offset end, const Node& leader) {
 
 /// What an unclean leader shows is what was committed before.
 void Ghost::adopt(Node& node) {
+    // A safe election may bring back what an earlier one lost. The other witnesses lack that, so it
+    // counts as committed only once it is committed again.
+    const auto& recovery = metadata_.row().last_recovery;
+    if (recovery.safe && recovery.epoch == node.core->epoch() &&
+        node.core->high_watermark() > last() &&
+        metadata::last_complete_replicas(metadata_.row()).size() > 1)
+        return exempt::lost_records_return.apply();
     while (last() < node.core->high_watermark()) {
         const bool known = last() >= node.log->start();
         committed_.push_back(known ? node.log->at(last()) : Record{.producer = kUnknown});
@@ -247,7 +254,7 @@ void Ghost::advanced(Node& node) {
     }
     if (!core.enough_in_sync()) fail("5: " + name(node.id) + " commits with too few in sync");
     compare(node);
-    if (to > last() && node.agrees < last())
+    if (to > last() && (node.agrees < last() || node.log->start() > last()))
         return fail("3: " + name(node.id) + " commits, but lacks what is committed");
     for (Offset o = last(); o < to; ++o) {
         const Record& record = node.log->at(o);
