@@ -12,13 +12,13 @@
 
 namespace balancer {
 
-/// A cluster at the balancer's metadata.version, changed by the controller's real decisions.
+/// A cluster at the newest metadata.version, changed by the controller's real decisions.
 class TestCluster : public controller::TestCluster {
   public:
     explicit TestCluster(int brokers, std::vector<std::string> racks = {})
         : controller::TestCluster(brokers, std::move(racks)) {
-        replay(
-            {metadata::feature_record(metadata::kMetadataVersion, metadata::kLevelWithBalancer)});
+        const int16_t level = metadata::founding_levels({}).at(metadata::kMetadataVersion);
+        replay({metadata::feature_record(metadata::kMetadataVersion, level)});
         configure(-1, config::balancer_enable, "true");
     }
 
@@ -33,7 +33,7 @@ class TestCluster : public controller::TestCluster {
         metadata::Broker& broker = registration.broker;
         broker.id = base::BrokerId{id};
         broker.incarnation = next_id();
-        broker.features = {{metadata::kMetadataVersion, {1, metadata::kLevelWithBalancer}}};
+        broker.features = metadata::supported_features();
         if (!rack.empty()) broker.rack = rack;
         if (const auto* old = image()->broker(broker.id)) registration.previous_epoch = old->epoch;
         const int64_t epoch = commit(*controller::register_broker(

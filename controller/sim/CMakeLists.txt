@@ -4,7 +4,7 @@ moldau_test(controller_sim
     LABELS sim)
 
 moldau_test(controller_decisions_sim
-    SOURCES decisions_sim.cc decisions_sim_checks.cc decisions_sim_test.cc
+    SOURCES decisions_sim.cc decisions_sim_checks.cc decisions_sim_logs.cc decisions_sim_test.cc
     DEPS decisions sim_tests
     LABELS sim)
 

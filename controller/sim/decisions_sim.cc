@@ -25,12 +25,19 @@ using kafka::ErrorCode;
 }  // namespace
 
 std::string DecisionsSim::run() {
-    take({metadata::cluster_record("simulated"),
-          metadata::feature_record(metadata::kMetadataVersion, static_cast<int16_t>(1 + draw(4)))});
+    found();
     const auto brokers = static_cast<int32_t>(3 + draw(4));
     for (int32_t id = 0; id < brokers; ++id) processes_[BrokerId{id}];
     for (step_ = 1; step_ <= 400 && failure_.empty(); ++step_) step();
     return failure_;
+}
+
+void DecisionsSim::found() {
+    const int16_t level = newest_ ? metadata::founding_levels({}).at(metadata::kMetadataVersion)
+                                  : static_cast<int16_t>(1 + draw(4));
+    auto cluster = metadata::cluster_record("simulated");
+    cluster.mutable_cluster()->set_keeps_deleted_topics(newest_);
+    take({cluster, metadata::feature_record(metadata::kMetadataVersion, level)});
 }
 
 void DecisionsSim::wrong(const std::string& what) {
@@ -61,6 +68,8 @@ void DecisionsSim::step() {
     const BrokerId id{static_cast<int32_t>(draw(processes_.size()))};
     const bool running = processes_[id].running;
     if (drains_ && chance(8)) return drain(id);
+    if (newest_ && chance(15)) return report_logs_of(id);
+    if (newest_ && chance(4)) return chance(50) ? delete_topic() : undelete_or_erase();
     switch (draw(20)) {
         case 0:
         case 1:
@@ -154,7 +163,7 @@ void DecisionsSim::stop(BrokerId id) {
     process.clean_epoch = -1;
     for (auto& [tp, data] : data_) {
         auto it = data.has.find(id);
-        if (it == data.has.end() || chance(30)) continue;
+        if (newest_ || it == data.has.end() || chance(30)) continue;
         it->second -= std::min<int64_t>(it->second, static_cast<int64_t>(draw(3)));
     }
     if (chance(50)) return;
@@ -451,6 +460,7 @@ void DecisionsSim::move() {
 }
 
 void DecisionsSim::change_features() {
+    if (newest_) return;
     kafka::UpdateFeaturesRequest request;
     auto& f = request.feature_updates.emplace_back();
     f.feature = metadata::kMetadataVersion;

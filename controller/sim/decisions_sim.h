@@ -19,6 +19,9 @@ namespace controller {
 /// views of the image; leaders that change their in-sync replicas; topics, configs, elections,
 /// reassignments. Two nodes replay every decision. A model knows which replica has how much of what
 /// was acknowledged, and after each decision everything is checked that has to hold.
+///
+/// A third of the seeds run at the newest metadata.version, with elections by logs and with topics
+/// that are deleted and undeleted. There acknowledged values are synced, so a crash loses none.
 class DecisionsSim {
   public:
     /// Faults planted between the decisions and the image, which the checks must notice.
@@ -39,17 +42,19 @@ class DecisionsSim {
         retry_is_a_new_broker,
         lost_disks_are_not_told,
         drained_lead_on,
+        deleted_topics_trust_lost_disks,
         one_node_skips_a_record,
     };
     static constexpr int kFaults = static_cast<int>(Fault::one_node_skips_a_record);
 
     DecisionsSim(uint64_t seed, Fault fault)
-        : fault_(fault), drains_(seed % 4 == 3), random_(seed) {}
+        : fault_(fault), drains_(seed % 4 == 3), newest_(seed % 3 == 1), random_(seed) {}
     /// What broke, with the step; empty: nothing.
     std::string run();
 
     struct Totals {
         uint64_t decisions = 0, elections = 0, unclean = 0, acknowledged = 0;
+        uint64_t by_logs = 0, undeleted = 0;
     };
     const Totals& totals() const { return totals_; }
 
@@ -85,6 +90,7 @@ class DecisionsSim {
     bool at_work(base::BrokerId) const;
     void wrong(const std::string& what);
 
+    void found();
     void step();
     void start(base::BrokerId);
     void stop(base::BrokerId);
@@ -104,6 +110,9 @@ class DecisionsSim {
     void ask_for_elections();
     void move();
     void change_features();
+    void report_logs_of(base::BrokerId);
+    void delete_topic();
+    void undelete_or_erase();
 
     template <class Response>
     Response commit(Decision<Response> decision) {
@@ -123,6 +132,7 @@ class DecisionsSim {
 
     const Fault fault_;
     const bool drains_;  // in seeds of their own, so that all others are what they were before
+    const bool newest_;
     std::mt19937_64 random_;
     config::Configs static_configs_;
     Controller first_{metadata::Image::empty()}, second_{metadata::Image::empty()};

@@ -47,6 +47,8 @@ void DecisionsSim::take(Records records) {
 
 void DecisionsSim::plant(Records& records) {
     for (auto& r : records) {
+        if (fault_ == Fault::deleted_topics_trust_lost_disks && r.has_deleted_topic())
+            r.mutable_deleted_topic()->clear_lost_brokers();
         if (!r.has_partition_change()) continue;
         auto& change = *r.mutable_partition_change();
         plant(change);
@@ -181,7 +183,12 @@ void DecisionsSim::check_leader(const Partition& before, const Partition& p, Dat
     if (contains(before.isr, p.leader) || contains(before.elr, p.leader) ||
         joining_.contains(p.leader))
         return;
+    if (p.last_recovery != before.last_recovery && p.last_recovery.safe) {
+        ++totals_.by_logs;  // check_data() finds a leader that lacks something
+        return;
+    }
     ++totals_.unclean;
+    if (newest_ && !any_may_lead) wrong("an unclean election that nobody has asked for");
     auto level = image().features().find(metadata::kMetadataVersion);
     if (level->second >= metadata::kLevelWithRecovery && !p.recovering)
         wrong("an unclean election was not recorded");
@@ -194,7 +201,8 @@ void DecisionsSim::check_leader(const Partition& before, const Partition& p, Dat
 
 void DecisionsSim::check_data(const Partition& p, Data& data) {
     for (auto id : p.isr) data.blank.erase(id);  // it has what there is
-    for (const auto* some : {&p.isr, &p.elr}) {
+    for (const auto* some : {&p.isr, &p.elr, &p.last_known_elr}) {
+        if (some == &p.last_known_elr && !newest_) break;  // only a hint at the older levels
         for (auto id : *some) {
             // The controller can't know yet of a crash that it was not told of.
             const Process& process = processes_[id];
@@ -202,7 +210,7 @@ void DecisionsSim::check_data(const Partition& p, Data& data) {
             if (!told || data.has[id] >= data.acknowledged) continue;
             if (p.replicas.size() > 1)
                 return wrong("broker " + std::to_string(id.value) +
-                             " lacks what was acknowledged, but is in the ISR or the ELR");
+                             " lacks what was acknowledged, but is relied on to have it");
             only_replica.apply();
             data.acknowledged = data.has[id];
         }

@@ -24,10 +24,13 @@ DecisionsSim::Totals run(const std::vector<base::sim::Seeds>& seeds) {
         all.elections += sim.totals().elections;
         all.unclean += sim.totals().unclean;
         all.acknowledged += sim.totals().acknowledged;
+        all.by_logs += sim.totals().by_logs;
+        all.undeleted += sim.totals().undeleted;
         return failure;
     });
-    std::printf("%lu decisions, %lu elections, %lu of them unclean; %lu values acknowledged\n",
-                all.decisions, all.elections, all.unclean, all.acknowledged);
+    std::printf("%lu decisions, %lu elections, %lu of them unclean, %lu safe by logs; ",
+                all.decisions, all.elections, all.unclean, all.by_logs);
+    std::printf("%lu values acknowledged, %lu topics undeleted\n", all.acknowledged, all.undeleted);
     return all;
 }
 
@@ -36,6 +39,8 @@ TEST(DecisionsSim, HoldsWhatItPromises) {
     if (base::sim::seeds_asked()) return;
     EXPECT_GT(all.elections, all.decisions / 100) << "nothing happens";
     EXPECT_GT(all.unclean, 0u);
+    EXPECT_GT(all.by_logs, 0u);
+    EXPECT_GT(all.undeleted, 0u);
     EXPECT_GT(all.acknowledged, all.decisions / 100);
 }
 
