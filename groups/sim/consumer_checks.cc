@@ -1,12 +1,23 @@
 // The invariants that hold at all times, judged by requests, responses and the durable log.
 #include <algorithm>
 
+#include "base/sim/exemption.h"
 #include "groups/sim/consumer_simulation.h"
 #include "kafka/consumer_assignment.h"
 
 namespace groups::sim {
 
 using kafka::ErrorCode;
+
+namespace {
+
+// A claim is void once its member is removed, or a late request of it has been served.
+base::sim::Exemption void_reader("partitions given while a client without a claim reads them",
+                                 1500);
+base::sim::Exemption void_commit("rejected commits of a reader without a claim", 900);
+base::sim::Exemption static_zombie("commits of a static member's former epoch", 5);
+
+}  // namespace
 
 void ConsumerSimulation::arrived(RequestId id, const Call& call) {
     if (call.kind == Call::other) return;
@@ -93,10 +104,12 @@ void ConsumerSimulation::check_given(const std::string& member, RequestId id, in
     for (const auto& slot : slots_) {
         const auto& other = slot.consumer();
         if (other.member_id() == member) continue;
-        for (const auto& partition : other.owned())
-            if (has(partitions, partition) && claims_.has_claim(other.member_id(), partition) &&
-                cluster_.topic(partition.topic))
+        for (const auto& partition : other.owned()) {
+            if (!has(partitions, partition) || !cluster_.topic(partition.topic)) continue;
+            if (claims_.has_claim(other.member_id(), partition))
                 broken(member + " was given a partition that " + other.member_id() + " reads");
+            else void_reader.apply();
+        }
     }
 }
 
@@ -140,9 +153,10 @@ ErrorCode ConsumerSimulation::expected_commit(const consumer::Group& group,
     auto since = current.assigned.epoch_of(partition);
     if (!since) since = current.revoking.epoch_of(partition);
     if (since && epoch >= *since) {
+        if (!claims_.moved_on(member_id, partition, epoch)) return ErrorCode::none;
         // A static member that returns has its partitions as of epoch 0, as in Kafka.
-        if (*since > 0 && claims_.moved_on(member_id, partition, epoch))
-            broken("a zombie's commit counts: " + member_id);
+        if (*since == 0) static_zombie.apply();
+        else broken("a zombie's commit counts: " + member_id);
         return ErrorCode::none;
     }
     const bool reads = std::ranges::any_of(slots_, [&](const Slot& slot) {
@@ -151,8 +165,10 @@ ErrorCode ConsumerSimulation::expected_commit(const consumer::Group& group,
     // A classic member knows topics by name, and a topic may have come back with fewer partitions.
     const auto topic = cluster_.topic(partition.topic);
     const bool exists = topic && partition.index < topic->partitions;
-    if (reads && exists && claims_.has_claim_since(member_id, partition, epoch))
+    if (!reads || !exists) return stale;
+    if (claims_.has_claim_since(member_id, partition, epoch))
         broken("an owner's commit is rejected: " + member_id);
+    else void_commit.apply();
     return stale;
 }
 
