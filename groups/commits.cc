@@ -199,6 +199,10 @@ Effects Groups::write_positions(Now now, const Request& request, RequestId to, E
                                     .expire_timestamp = expire_timestamp,
                                     .topic_id = topic.topic_id};
             OffsetKey key{request.group_id, topic.name, p.partition_index};
+            if (auto parked = displaced_offset(key, topic.topic_id)) {
+                records.push_back(to_record(parked->key, *parked->value));
+                changes.push_back(*std::move(parked));
+            }
             records.push_back(to_record(key, value));
             changes.push_back({std::move(key), std::move(value)});
         }

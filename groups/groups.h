@@ -242,6 +242,11 @@ class Groups {
     WriteId bury(const std::vector<OffsetKey>&, std::vector<Record> of_group, Turn&);
     /// The group's parked offsets of topics that have been undeleted, by their keys to be.
     std::map<OffsetKey, const OffsetCommitValue*> unparked_offsets(const std::string& group) const;
+    /// Parks the offset that a commit for `topic` would replace, if it is of another topic that can
+    /// still be read or undeleted. A sweep skips offsets that are changing, so it may have missed
+    /// it.
+    std::optional<Offsets::Change> displaced_offset(const OffsetKey&,
+                                                    const base::TopicId& topic) const;
     std::optional<AnyGroup> take(const std::string& id);
 
     const Config* config_;

@@ -14,6 +14,15 @@ std::map<OffsetKey, const OffsetCommitValue*> Groups::unparked_offsets(
     return out;
 }
 
+std::optional<Offsets::Change> Groups::displaced_offset(const OffsetKey& key,
+                                                        const base::TopicId& topic) const {
+    const OffsetCommitValue* old = offsets_.find(key);
+    if (old == nullptr || topic.is_zero() || old->topic_id == topic ||
+        !cluster_->live_or_deleted_topic(old->topic_id))
+        return std::nullopt;
+    return Offsets::Change{{key.group, parked_name(old->topic_id), key.partition}, *old};
+}
+
 Effects Groups::relocate(Now now, const NewHome& new_home, const base::KeyRange& range) {
     Turn turn(now, last_write_);
     const auto moves = [&](const OffsetKey& key, const OffsetCommitValue& value) {

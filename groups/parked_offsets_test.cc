@@ -67,6 +67,20 @@ TEST_F(ParkedOffsetsTest, SurviveCommitsToANewTopicOfTheName) {
     EXPECT_EQ(stored(), (Stored{{"old", 9}, {"t", 2}}));
 }
 
+TEST_F(ParkedOffsetsTest, ACommitInFlightAtTheDeletionSurvivesANewTopic) {
+    std::optional<kafka::OffsetCommitResponse> response;
+    coordinators->commit(shards.at(0), commit_request(10, first), client(8), into(response));
+    shards.run_posted();
+    remove();
+    shards.run_posted();
+    ASSERT_FALSE(response);
+    shards.settle();
+    commit(2, create());
+    undelete(first, "old");
+    sweep();
+    EXPECT_EQ(stored(), (Stored{{"old", 10}, {"t", 2}}));
+}
+
 TEST_F(ParkedOffsetsTest, TwoTopicsCanSwapAName) {
     remove();
     shards.settle();
