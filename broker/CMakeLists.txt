@@ -104,7 +104,7 @@ moldau_test(broker_test
         network/graceful_close_test.cc network/idle_heap_test.cc
         peers/transaction_calls_test.cc
         replicas/assignments_test.cc replicas/awaited_elections_test.cc replicas/metadata_follower_test.cc
-        replicas/throttles_test.cc replicas/traffic_rates_test.cc
+        replicas/deleted_space_test.cc replicas/throttles_test.cc replicas/traffic_rates_test.cc
         requests/cluster_view_test.cc requests/frames_test.cc requests/leader_view_test.cc requests/lost_leaders_test.cc
         requests/markers_test.cc requests/pipeline_test.cc requests/produce_routing_test.cc
         requests/produce_window_test.cc requests/refused_batches_test.cc requests/resolve_test.cc

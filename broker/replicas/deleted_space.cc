@@ -1,6 +1,8 @@
 #include "broker/replicas/deleted_space.h"
 
+#include <algorithm>
 #include <filesystem>
+#include <iterator>
 
 #include "metadata/deleted_topic.h"
 
@@ -10,35 +12,65 @@ namespace {
 
 uint64_t missing_free_bytes(const replication::Partitions& partitions, size_t log_dir,
                             int64_t min_free_percent) {
-    std::error_code error;
-    const auto space = std::filesystem::space(partitions.log_dirs()[log_dir], error);
-    const auto free = partitions.free_bytes(log_dir);
-    if (error || !free.ok()) return 0;
-    const uint64_t total = space.capacity - space.free + space.available;  // as in df
-    const uint64_t wanted =
-        partitions.reserve_bytes() + total / 100 * static_cast<uint64_t>(min_free_percent);
-    return wanted > *free ? wanted - *free : 0;
+    const auto space = partitions.fenced(log_dir) ? std::nullopt : disk_space(partitions, log_dir);
+    if (!space) return 0;
+    const uint64_t wanted = partitions.reserve_bytes() +
+                            space->total_bytes / 100 * static_cast<uint64_t>(min_free_percent);
+    return wanted > space->free_bytes ? wanted - space->free_bytes : 0;
+}
+
+std::vector<SpaceShortage::Stored> deleted_topics_in(const replication::Partitions& partitions,
+                                                     size_t log_dir, const metadata::Image& image) {
+    std::vector<SpaceShortage::Stored> out;
+    for (const auto* deleted : metadata::deleted_topics_by_age(image)) {
+        SpaceShortage::Stored stored{deleted->topic->id};
+        for (const auto& p : deleted->topic->partitions)
+            stored.bytes += partitions.stored_bytes({stored.topic, p->index}, log_dir);
+        if (stored.bytes > 0) out.push_back(stored);
+    }
+    return out;
 }
 
 }  // namespace
 
-std::vector<base::TopicId> topics_to_erase(const metadata::Image& image,
-                                           const replication::Partitions& partitions,
-                                           int64_t min_free_percent) {
+std::optional<DiskSpace> disk_space(const replication::Partitions& partitions, size_t log_dir) {
+    std::error_code error;
+    const auto space = std::filesystem::space(partitions.log_dirs()[log_dir], error);
+    const auto free = partitions.free_bytes(log_dir);
+    if (error || !free.ok()) return std::nullopt;
+    return DiskSpace{space.capacity - space.free + space.available, *free};
+}
+
+std::vector<base::TopicId> SpaceShortage::topics_to_erase(uint64_t missing_bytes,
+                                                          const std::vector<Stored>& deleted,
+                                                          base::InstantMs now) {
+    for (const auto& stored : deleted) seen_[stored.topic] = {stored.bytes, now};
+    std::erase_if(seen_, [&](const auto& topic) { return now - topic.second.at > freeing_ms; });
+    uint64_t freed = 0;
+    for (const auto& [id, seen] : seen_)
+        if (seen.at < now) freed += seen.bytes;
     std::vector<base::TopicId> out;
-    if (image.deleted_topics().empty()) return out;
-    for (size_t dir = 0; dir < partitions.log_dirs().size(); ++dir) {
-        if (partitions.fenced(dir)) continue;
-        const uint64_t missing = missing_free_bytes(partitions, dir, min_free_percent);
-        if (missing == 0) continue;
-        uint64_t freed = 0;
-        for (const auto* deleted : metadata::deleted_topics_by_age(image)) {
-            const uint64_t before = freed;
-            for (const auto& p : deleted->topic->partitions)
-                freed += partitions.stored_bytes({deleted->topic->id, p->index}, dir);
-            if (freed > before) out.push_back(deleted->topic->id);
-            if (freed >= missing) break;
+    for (const auto& stored : deleted) {
+        if (freed >= missing_bytes) break;
+        out.push_back(stored.topic);
+        freed += stored.bytes;
+    }
+    return out;
+}
+
+std::vector<base::TopicId> DeletedSpace::topics_to_erase(const metadata::Image& image,
+                                                         int64_t min_free_percent,
+                                                         base::InstantMs now) {
+    std::vector<base::TopicId> out;
+    for (size_t dir = 0; dir < partitions_.log_dirs().size(); ++dir) {
+        const uint64_t missing = missing_free_bytes(partitions_, dir, min_free_percent);
+        if (missing == 0) {
+            shortages_.erase(dir);
+            continue;
         }
+        const auto deleted = deleted_topics_in(partitions_, dir, image);
+        std::ranges::copy(shortages_[dir].topics_to_erase(missing, deleted, now),
+                          std::back_inserter(out));
     }
     return out;
 }

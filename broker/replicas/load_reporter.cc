@@ -2,10 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <utility>
 
-#include "broker/replicas/deleted_space.h"
 #include "config/balancer_options.h"
 #include "config/broker_options.h"
 #include "metadata/broker_flags.h"
@@ -15,12 +13,16 @@ namespace broker {
 
 struct LoadReporter::Round {
     metadata::ImagePtr image;
+    base::InstantMs began_ms = 0;
     std::vector<TrafficRates::Sample> samples = {};
     kafka::ReportLoadRequest request = {};
 };
 
 LoadReporter::LoadReporter(const Dependencies& deps, OnInflows on_inflows)
-    : deps_(deps), on_inflows_(std::move(on_inflows)), rates_(deps.home.now()) {}
+    : deps_(deps),
+      on_inflows_(std::move(on_inflows)),
+      rates_(deps.home.now()),
+      deleted_space_(deps.partitions) {}
 
 void LoadReporter::update(metadata::ImagePtr image) {
     if (std::exchange(image_, std::move(image)) == nullptr) schedule(0);
@@ -41,7 +43,7 @@ void LoadReporter::schedule(size_t replicas) {
 void LoadReporter::begin_round() {
     if (!metadata::balancer_served(*image_) || !image_->active(deps_.settings.id))
         return schedule(0);
-    sample_shard({image_}, 0);
+    sample_shard({image_, deps_.home.now()}, 0);
 }
 
 /// Visits the shards in turn, then the pool, as a disk may block, and returns to the home shard.
@@ -67,7 +69,7 @@ void LoadReporter::sample_shard(Round round, size_t shard) {
         });
 }
 
-void LoadReporter::add_disks(Round& round) const {
+void LoadReporter::add_disks(Round& round) {
     const base::BrokerId self = deps_.settings.id;
     const config::ConfigView configs(*round.image, self, deps_.settings.static_configs);
     const auto& dirs = deps_.partitions.log_dirs();
@@ -75,8 +77,8 @@ void LoadReporter::add_disks(Round& round) const {
     const bool all_cordoned = std::ranges::all_of(dirs, cordoned);
     // The controller sees a dynamic `*` itself, and without delay when it is removed.
     round.request.cordoned = all_cordoned && !metadata::cordoned_by_wildcard(*round.image, self);
-    round.request.topics_to_erase = topics_to_erase(
-        *round.image, deps_.partitions, configs.broker_int(config::kDeletedTopicMinFree));
+    round.request.topics_to_erase = deleted_space_.topics_to_erase(
+        *round.image, configs.broker_int(config::kDeletedTopicMinFree), round.began_ms);
     std::vector<std::string> volumes;
     int64_t total = 0, free = 0;
     for (size_t i = 0; i < dirs.size(); ++i) {
@@ -86,14 +88,11 @@ void LoadReporter::add_disks(Round& round) const {
         if (deps_.partitions.fenced(i) || (!all_cordoned && cordoned(dirs[i])) ||
             std::ranges::any_of(volumes, same))
             continue;
-        std::error_code error;
-        const auto space = std::filesystem::space(dirs[i], error);
-        const auto free_bytes = deps_.partitions.free_bytes(i);
-        if (error || !free_bytes.ok()) return;
+        const auto space = disk_space(deps_.partitions, i);
+        if (!space) return;
         volumes.push_back(dirs[i]);
-        // As in df, blocks that are reserved for root don't count.
-        total += static_cast<int64_t>(space.capacity - space.free + space.available);
-        free += static_cast<int64_t>(*free_bytes);
+        total += static_cast<int64_t>(space->total_bytes);
+        free += static_cast<int64_t>(space->free_bytes);
     }
     // A broker whose directories have all failed is full, not unknown.
     round.request.disk_total_bytes = std::max<int64_t>(total, 1);

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "broker/membership/controller_link.h"
+#include "broker/replicas/deleted_space.h"
 #include "broker/replicas/traffic_rates.h"
 #include "broker/settings.h"
 #include "io/disk.h"
@@ -39,13 +40,14 @@ class LoadReporter : public std::enable_shared_from_this<LoadReporter> {
 
     void begin_round();
     void sample_shard(Round, size_t shard);
-    void add_disks(Round&) const;
+    void add_disks(Round&);
     void send(Round);
     void schedule(size_t replicas);
 
     const Dependencies deps_;
     OnInflows on_inflows_;
     TrafficRates rates_;
+    DeletedSpace deleted_space_;  // used on the pool, by one round at a time
     metadata::ImagePtr image_;
     std::unique_ptr<io::Timer> timer_;
     bool stopped_ = false;
