@@ -13,14 +13,24 @@ void Clocks::report(base::BrokerId id, base::TimestampMs wall, base::InstantMs n
     readings_[id] = {std::clamp<base::TimestampMs>(wall, 0, INT64_MAX / 4) - now, now};
 }
 
-Clocks::ClusterTime Clocks::cluster_time(size_t nodes, base::InstantMs now) const {
+std::vector<base::TimestampMs> Clocks::sorted_offsets() const {
     CHECK(!readings_.empty());
     std::vector<base::TimestampMs> offsets;
     offsets.reserve(readings_.size());
     for (const auto& [id, reading] : readings_) offsets.push_back(reading.offset);
     std::ranges::sort(offsets);
+    return offsets;
+}
+
+Clocks::ClusterTime Clocks::cluster_time(size_t nodes, base::InstantMs now) const {
+    const auto offsets = sorted_offsets();
     const bool by_majority = 2 * offsets.size() > nodes;
     return {now + offsets[by_majority ? (offsets.size() - 1) / 2 : 0], by_majority};
+}
+
+base::TimestampMs Clocks::latest_cluster_time(size_t nodes, base::InstantMs now) const {
+    const auto offsets = sorted_offsets();
+    return now + (2 * offsets.size() > nodes ? offsets[offsets.size() / 2] : offsets.back());
 }
 
 std::vector<std::string> Clocks::problems(size_t nodes) const {

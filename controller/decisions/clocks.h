@@ -25,6 +25,9 @@ class Clocks {
     /// The latest time that most of the reported clocks have reached. If at most half of `nodes`
     /// have reported, the earliest clock. Call report() first.
     ClusterTime cluster_time(size_t nodes, base::InstantMs now) const;
+    /// The same with the doubt on the other side, for the start of a period that must not end
+    /// early: the earliest time that most clocks have not passed, or else the latest clock.
+    base::TimestampMs latest_cluster_time(size_t nodes, base::InstantMs now) const;
     /// A sentence for each clock that is off.
     std::vector<std::string> problems(size_t nodes) const;
 
@@ -33,6 +36,8 @@ class Clocks {
         base::TimestampMs offset = 0;  // from the controller's monotonic clock
         base::InstantMs at = 0;
     };
+    std::vector<base::TimestampMs> sorted_offsets() const;
+
     std::map<base::BrokerId, Reading> readings_;
 };
 

@@ -34,6 +34,16 @@ TEST(ClocksTest, WithoutAMajorityTheEarliestClockCounts) {
     EXPECT_TRUE(clocks.cluster_time(5, 0).by_majority);
 }
 
+TEST(ClocksTest, AClockThatIsBehindBackdatesNothing) {
+    Clocks clocks;
+    clocks.report(k0, kTrueTime - kOffByMs, 0);
+    clocks.report(k1, kTrueTime, 0);
+    EXPECT_EQ(clocks.latest_cluster_time(3, 0), kTrueTime);
+    clocks.report(k2, kTrueTime + kOffByMs, 0);
+    EXPECT_EQ(clocks.latest_cluster_time(3, 0), kTrueTime);
+    EXPECT_EQ(clocks.latest_cluster_time(6, 0), kTrueTime + kOffByMs);
+}
+
 TEST(ClocksTest, ASilentNodeIsForgotten) {
     Clocks clocks;
     clocks.report(k0, kTrueTime - kOffByMs, 0);

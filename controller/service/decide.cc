@@ -94,7 +94,7 @@ Decided<kafka::CreateTopicsResponse> decide(Service::Core& core,
 
 Decided<kafka::DeleteTopicsResponse> decide(Service::Core& core,
                                             const kafka::DeleteTopicsRequest& request) {
-    return decided(delete_topics(core.state(), request, cluster_time(core)));
+    return decided(delete_topics(core.state(), request, deletion_time(core)));
 }
 
 Decided<kafka::AlterDeletedTopicResponse> decide(Service::Core& core,

@@ -26,6 +26,10 @@ size_t expected_clocks(Service::Core& core) {
     return ids.size();
 }
 
+void report_own_clock(Service::Core& core) {
+    core.clocks().report(base::BrokerId{core.self().id}, core.wall_clock(), core.now());
+}
+
 }  // namespace
 
 Decided<kafka::ReportNodeResponse> decide(Service::Core& core,
@@ -33,7 +37,7 @@ Decided<kafka::ReportNodeResponse> decide(Service::Core& core,
     Decided<kafka::ReportNodeResponse> out;
     out.unconfirmed = true;
     const base::BrokerId id{request.node_id};
-    core.clocks().report(base::BrokerId{core.self().id}, core.wall_clock(), core.now());
+    report_own_clock(core);
     core.clocks().report(id, request.wall_clock_ms, core.now());
     const auto cluster = core.clocks().cluster_time(expected_clocks(core), core.now());
     out.response = {.cluster_time_ms = cluster.time, .by_majority = cluster.by_majority};
@@ -58,11 +62,9 @@ Decided<kafka::ReportNodeResponse> decide(Service::Core& core,
     return out;
 }
 
-base::TimestampMs cluster_time(Service::Core& core) {
-    const base::TimestampMs own = core.wall_clock();
-    core.clocks().report(base::BrokerId{core.self().id}, own, core.now());
-    const auto cluster = core.clocks().cluster_time(expected_clocks(core), core.now());
-    return cluster.by_majority ? cluster.time : own;
+base::TimestampMs deletion_time(Service::Core& core) {
+    report_own_clock(core);
+    return core.clocks().latest_cluster_time(expected_clocks(core), core.now());
 }
 
 kafka::Overview overview_of(Service::Core& core) {

@@ -6,7 +6,7 @@ namespace controller {
 
 /// The controller must be active.
 kafka::Overview overview_of(Service::Core&);
-/// The time that most nodes' clocks have reached; this node's while too few have reported.
-base::TimestampMs cluster_time(Service::Core&);
+/// The time to record for a topic that is deleted now. If clocks differ, it errs on the late side.
+base::TimestampMs deletion_time(Service::Core&);
 
 }  // namespace controller
