@@ -18,6 +18,7 @@ constexpr SharedOption kSharedOptions[] = {
     {"audit.retention.bytes"},
     {"audit.retention.ms"},
     {"default.replication.factor"},
+    {kDeletedTopicMinFree, SharedOption::Safer::smaller},
     {kDeletedTopicRetention},
     {"log.cleaner.delete.retention.ms"},
     {"log.cleaner.min.compaction.lag.ms"},
@@ -33,6 +34,27 @@ constexpr SharedOption kSharedOptions[] = {
     {"transaction.state.log.replication.factor"},
     {"unclean.leader.election.enable", SharedOption::Safer::disabled},
     {"write.caching", SharedOption::Safer::disabled},
+};
+
+/// A cluster without its configs: only what its built-in defaults depend on.
+class BuiltInDefaults final : public DynamicConfigs {
+  public:
+    explicit BuiltInDefaults(const DynamicConfigs& cluster) : cluster_(cluster) {}
+
+    const Configs& topic_configs(std::string_view) const override { return empty_; }
+    const Configs& group_configs(std::string_view) const override { return empty_; }
+    const Configs& broker_configs(base::BrokerId) const override { return empty_; }
+    const Configs& cluster_configs() const override { return empty_; }
+    const SharedConfigs* shared_configs() const override { return nullptr; }
+    size_t broker_count() const override { return cluster_.broker_count(); }
+    bool balances_by_default() const override { return cluster_.balances_by_default(); }
+    bool keeps_deleted_topics_by_default() const override {
+        return cluster_.keeps_deleted_topics_by_default();
+    }
+
+  private:
+    const DynamicConfigs& cluster_;
+    const Configs empty_;
 };
 
 std::vector<std::string_view> name_and_synonyms(const SharedOption& option) {
@@ -51,6 +73,7 @@ int64_t as_limit(const std::string& text) {
 
 std::string SharedOption::safer_value(const std::string& a, const std::string& b) const {
     if (safer == Safer::larger) return as_limit(a) >= as_limit(b) ? a : b;
+    if (safer == Safer::smaller) return as_limit(a) <= as_limit(b) ? a : b;
     if (safer == Safer::disabled) return a == "false" ? a : b;
     auto items = base::split_list(a);
     const auto others = base::split_list(b);
@@ -71,9 +94,9 @@ Configs SharedOption::entries_in(const Configs& configs) const {
     return entries;
 }
 
-std::string SharedOption::value_of(const Configs& entries, size_t brokers) const {
-    const NoDynamicConfigs cluster(brokers);
-    return ConfigView(cluster, base::BrokerId{-1}, entries).broker(name).value.value_or("");
+std::string SharedOption::value_of(const Configs& entries, const DynamicConfigs& cluster) const {
+    const BuiltInDefaults defaults(cluster);
+    return ConfigView(defaults, base::BrokerId{-1}, entries).broker(name).value.value_or("");
 }
 
 std::span<const SharedOption> shared_options() { return kSharedOptions; }

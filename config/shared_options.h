@@ -12,7 +12,8 @@ namespace config {
 struct SharedOption {
     /// Which of two values risks fewer records.
     enum class Safer : uint8_t {
-        larger,    // a negative number is unlimited
+        larger,  // a negative number is unlimited
+        smaller,
         disabled,  // false
         common,    // the items that both lists have
     };
@@ -24,8 +25,8 @@ struct SharedOption {
     std::string safer_value(const std::string& a, const std::string& b) const;
     /// The valid entries that set this option, also under a synonym such as log.retention.hours.
     Configs entries_in(const Configs&) const;
-    /// The value that a file with these entries has in a cluster of that size.
-    std::string value_of(const Configs&, size_t brokers) const;
+    /// The value that a file with these entries has, with that cluster's built-in defaults.
+    std::string value_of(const Configs&, const DynamicConfigs& cluster) const;
 };
 
 std::span<const SharedOption> shared_options();

@@ -65,6 +65,29 @@ T typed(const ConfigEntry& e) {
     return *found;
 }
 
+const base::Option& known_broker_option(std::string_view name) {
+    const base::Option* o = find_broker_option(name);
+    CHECK(o != nullptr) << "no such option: " << name;
+    return *o;
+}
+
+ConfigEntry broker_entry(const base::Option& o, auto chain) {
+    ConfigEntry e;
+    e.option = &o;
+    e.read_only = o.scope == base::OptionScope::fixed;
+    e.sensitive = o.type == base::OptionType::password;
+    for (auto& found : chain) {
+        if (!e.value) e.value = scaled(*found.synonym.value, found.factor);
+        e.synonyms.push_back(std::move(found.synonym));
+    }
+    if (!e.synonyms.empty()) e.source = e.synonyms.front().source;
+    if (e.sensitive) {
+        e.value.reset();
+        for (auto& s : e.synonyms) s.value.reset();
+    }
+    return e;
+}
+
 const DynamicConfigs& no_dynamic_configs() {
     static const NoDynamicConfigs none(0);
     return none;
@@ -157,23 +180,8 @@ ConfigEntry ConfigView::entry(const base::Option& o, const Configs& own,
 }
 
 ConfigEntry ConfigView::broker(std::string_view option) const {
-    const base::Option* found_option = find_broker_option(option);
-    CHECK(found_option != nullptr) << "no such option: " << option;
-    const base::Option& o = *found_option;
-    ConfigEntry e;
-    e.option = &o;
-    e.read_only = o.scope == base::OptionScope::fixed;
-    e.sensitive = o.type == base::OptionType::password;
-    for (auto& found : chain(o, 1, false)) {
-        if (!e.value) e.value = scaled(*found.synonym.value, found.factor);
-        e.synonyms.push_back(std::move(found.synonym));
-    }
-    if (!e.synonyms.empty()) e.source = e.synonyms.front().source;
-    if (e.sensitive) {
-        e.value.reset();
-        for (auto& s : e.synonyms) s.value.reset();
-    }
-    return e;
+    const base::Option& o = known_broker_option(option);
+    return broker_entry(o, chain(o, 1, false));
 }
 
 std::vector<ConfigEntry> ConfigView::all_topic(std::string_view topic) const {
@@ -249,8 +257,15 @@ int64_t ConfigView::group_int(std::string_view g, std::string_view o) const {
 std::string ConfigView::group_string(std::string_view g, std::string_view o) const {
     return typed<std::string>(group(g, o));
 }
-bool ConfigView::broker_bool(std::string_view o) const { return typed<bool>(broker(o)); }
-int64_t ConfigView::broker_int(std::string_view o) const { return typed<int64_t>(broker(o)); }
+// Of a shared option, broker() shows this broker's own dynamic value; these return the cluster's.
+bool ConfigView::broker_bool(std::string_view option) const {
+    const base::Option& o = known_broker_option(option);
+    return typed<bool>(broker_entry(o, chain(o, 1, true)));
+}
+int64_t ConfigView::broker_int(std::string_view option) const {
+    const base::Option& o = known_broker_option(option);
+    return typed<int64_t>(broker_entry(o, chain(o, 1, true)));
+}
 double ConfigView::broker_double(std::string_view o) const { return typed<double>(broker(o)); }
 std::string ConfigView::broker_string(std::string_view o) const {
     auto e = broker(o);

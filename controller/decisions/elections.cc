@@ -6,6 +6,7 @@
 #include "config/min_isr.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/log_election.h"
+#include "metadata/deleted_topic.h"
 #include "metadata/delta.h"
 #include "metadata/drained.h"
 #include "metadata/features.h"
@@ -266,9 +267,14 @@ Records shift(const State& state, const Shift& shift, size_t most) {
 }
 
 bool has_replicas(const metadata::Image& image, BrokerId broker) {
+    const auto is_on_broker = [&](const metadata::Topic& topic) {
+        return std::ranges::any_of(topic.partitions,
+                                   [&](const auto& p) { return contains(p->replicas, broker); });
+    };
     for (const auto& [name, topic] : image.topics())
-        for (const auto& p : topic->partitions)
-            if (contains(p->replicas, broker)) return true;
+        if (is_on_broker(*topic)) return true;
+    for (const auto& [id, deleted] : image.deleted_topics())
+        if (is_on_broker(*deleted->topic)) return true;
     return false;
 }
 

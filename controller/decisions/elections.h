@@ -106,6 +106,7 @@ struct Shift {
 /// record; `most` at most, those it leads first. Looks at every partition once.
 Records shift(const State&, const Shift&, size_t most = SIZE_MAX);
 
+/// Also counts those of topics that can be undeleted.
 bool has_replicas(const metadata::Image&, base::BrokerId);
 
 /// Whether it leads any partition.

@@ -155,10 +155,10 @@ std::optional<Error> refused_update(const State& state, const std::vector<Quorum
                        ": a lower level needs a downgrade");
     if (kind == unsafe_downgrade) return refused("unsafe downgrades are not supported");
     if (update.feature != metadata::kMetadataVersion) return std::nullopt;
-    if (level < metadata::kLevelWithSafeguards && state.image.shared_configs() != nullptr)
-        if (const auto differences = config_warnings(state.image); !differences.empty())
+    if (level < metadata::kLevelWithSafeguards)
+        if (const auto difference = first_unshared_value(state.image))
             return refused("at level " + std::to_string(level) +
-                           " each node would use its own value again: " + differences.front());
+                           " each node would use its own value again: " + *difference);
     if (auto why = needs_more_than(level, state); !why.empty()) return refused(std::move(why));
     return std::nullopt;
 }

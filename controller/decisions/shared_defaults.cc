@@ -31,9 +31,9 @@ std::map<Configs, BrokerIds> nodes_by_entries(const Safeguards& safeguards,
 }
 
 Configs safer_entries(const SharedOption& option, const Configs& a, const Configs& b,
-                      size_t brokers) {
+                      const metadata::Image& image) {
     if (a == b) return a;
-    const auto value_a = option.value_of(a, brokers), value_b = option.value_of(b, brokers);
+    const auto value_a = option.value_of(a, image), value_b = option.value_of(b, image);
     const auto safer = option.safer_value(value_a, value_b);
     if (safer == value_a) return a;
     return safer == value_b ? b : Configs{{std::string(option.name), safer}};
@@ -58,25 +58,31 @@ std::set<std::string_view> edited_options(const Safeguards& before, BrokerId id,
 }
 
 Configs settled_defaults(const Safeguards& safeguards, const std::set<std::string_view>& may_fall,
-                         size_t brokers) {
+                         const metadata::Image& image) {
     Configs defaults;
     for (const auto& option : config::shared_options()) {
         std::optional<Configs> safest;
         if (safeguards.defaults && !may_fall.contains(option.name))
             safest = option.entries_in(*safeguards.defaults);
         for (const auto& [entries, nodes] : nodes_by_entries(safeguards, option))
-            safest = safer_entries(option, safest.value_or(entries), entries, brokers);
+            safest = safer_entries(option, safest.value_or(entries), entries, image);
         if (safest) defaults.merge(*safest);
     }
     return defaults;
 }
 
-/// The value that topics inherit. The image must have shared configs.
+/// The value without the dynamic configs of single brokers. The image must have shared configs.
+std::string common_value(const metadata::Image& image, const SharedOption& option) {
+    const auto found = image.cluster_configs().find(option.name);
+    if (found != image.cluster_configs().end()) return found->second;
+    return option.value_of(image.shared_configs()->files, image);
+}
+
+/// The value that applies.
 std::string shared_value(const metadata::Image& image, const SharedOption& option) {
-    for (const Configs* dynamic : {&image.shared_configs()->overrides, &image.cluster_configs()})
-        if (const auto found = dynamic->find(option.name); found != dynamic->end())
-            return found->second;
-    return option.value_of(image.shared_configs()->files, image.broker_count());
+    const Configs& overrides = image.shared_configs()->overrides;
+    const auto found = overrides.find(option.name);
+    return found != overrides.end() ? found->second : common_value(image, option);
 }
 
 bool is_less_safe(const SharedOption& option, const std::string& value, const std::string& other) {
@@ -90,18 +96,20 @@ std::string setting_text(const SharedOption& option, const std::string& value) {
 void add_file_warnings(const metadata::Image& image, const SharedOption& option,
                        std::vector<std::string>& out) {
     if (image.cluster_configs().contains(option.name)) return;  // it overrides every file
-    const auto applied = option.value_of(image.shared_configs()->files, image.broker_count());
+    const auto applied = option.value_of(image.shared_configs()->files, image);
     const auto groups = nodes_by_entries(image.safeguards(), option);
     for (const auto& [entries, nodes] : groups) {
-        const auto value = option.value_of(entries, image.broker_count());
+        const auto value = option.value_of(entries, image);
         if (!is_less_safe(option, value, applied)) continue;
-        out.push_back((nodes.size() == 1 ? "node " : "nodes ") + base::broker_list(nodes) + ": " +
-                      setting_text(option, value) + (entries.empty() ? " (the default)" : "") +
-                      " does not apply, because the cluster keeps the safer " +
-                      setting_text(option, applied) +
-                      (groups.size() > 1
-                           ? ". Give all nodes the same value"
-                           : " of nodes that have left. Edit the option in every node's file"));
+        out.push_back(
+            (nodes.size() == 1 ? "node " : "nodes ") + base::broker_list(nodes) + ": " +
+            setting_text(option, value) + (entries.empty() ? " (the default)" : "") +
+            " does not apply, because the cluster keeps the safer " +
+            setting_text(option, applied) +
+            (groups.size() > 1
+                 ? ". Give all nodes the same value"
+                 : " of nodes that have left. To lower it: moldau broker alter --all --set " +
+                       setting_text(option, value)));
     }
 }
 
@@ -135,9 +143,8 @@ Records report_file(const State& state, BrokerId id, const NodeFile& file,
     const bool all_reported =
         (file.is_broker || !image.brokers().empty()) && unreported_brokers(image, next).empty();
     if (all_reported)
-        next.defaults =
-            settled_defaults(next, edited_options(before, id, file), image.broker_count());
-    else if (next.defaults) next.defaults = settled_defaults(next, {}, image.broker_count());
+        next.defaults = settled_defaults(next, edited_options(before, id, file), image);
+    else if (next.defaults) next.defaults = settled_defaults(next, {}, image);
     if (next == before) return {};
     Records records{metadata::safeguards_record(next)};
     if (next.defaults != before.defaults) review_partitions(state, records);
@@ -164,6 +171,22 @@ void preserve_safeguards(const State& state, const metadata::Broker& unregistere
             is_less_safe(option, shared_value(*after, option), value))
             records.push_back(metadata::broker_config_record(after->brokers().begin()->key,
                                                              std::string(option.name), value));
+}
+
+std::optional<std::string> first_unshared_value(const metadata::Image& image) {
+    if (image.shared_configs() == nullptr) return std::nullopt;
+    if (const auto warnings = config_warnings(image); !warnings.empty()) return warnings.front();
+    for (const auto& option : config::shared_options()) {
+        const auto applied = shared_value(image, option), common = common_value(image, option);
+        if (!is_less_safe(option, common, applied)) continue;
+        for (const auto& [id, broker] : image.brokers())
+            if (!image.broker_configs(id).contains(option.name))
+                return "broker " + std::to_string(id.value) + " would have " +
+                       setting_text(option, common) + " instead of another broker's dynamic " +
+                       setting_text(option, applied) +
+                       ". To set it for all: moldau broker alter --all";
+    }
+    return std::nullopt;
 }
 
 std::vector<std::string> config_warnings(const metadata::Image& image) {

@@ -1,6 +1,7 @@
 // One value for the whole cluster of each option that decides durability or deletion (decision 45).
 #pragma once
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,9 @@ Records report_file(const State&, base::BrokerId, const metadata::NodeFile&, con
 /// Adds to the records that unregister a broker what keeps the defaults from falling, and what
 /// identifies its disks if it returns.
 void preserve_safeguards(const State&, const metadata::Broker& unregistered, Records&);
+
+/// A sentence about a node whose value would be less safe if each node used its own.
+std::optional<std::string> first_unshared_value(const metadata::Image&);
 
 /// A sentence for each value of a node that does not apply.
 std::vector<std::string> config_warnings(const metadata::Image&);

@@ -4,8 +4,10 @@
 
 #include "absl/strings/escaping.h"
 #include "controller/decisions/broker_ids.h"
+#include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/testing.h"
+#include "metadata/deleted_topic.h"
 #include "metadata/delta.h"
 #include "metadata/features.h"
 #include "metadata/partition_state.h"
@@ -199,6 +201,46 @@ TEST_F(SharedDefaultsTest, ADowngradeIsRefusedWhileFilesDiffer) {
     start(k1, forever);
     EXPECT_EQ(downgrade().error_code, kafka::ErrorCode::none);
     EXPECT_EQ(cluster.image()->safeguards(), metadata::Safeguards{});
+}
+
+TEST_F(SharedDefaultsTest, ADowngradeIsRefusedWhileOnlySomeBrokersHaveASaferDynamicConfig) {
+    start_three();
+    for (const auto id : {k0, k2}) alter(id, "log.retention.ms", "-1");
+    EXPECT_THAT(downgrade().error_message.value_or(""),
+                HasSubstr("broker 1 would have log.retention.ms=604800000"));
+    alter(k1, "log.retention.ms", "-1");
+    EXPECT_EQ(downgrade().error_code, kafka::ErrorCode::none);
+}
+
+TEST_F(SharedDefaultsTest, AnAddedBrokerCannotTurnUndeletionOffInAnUpgradedCluster) {
+    ASSERT_FALSE(cluster.image()->keeps_deleted_topics_by_default());
+    start_three({{"deleted.topic.retention.ms", "3600000"}});
+    start(BrokerId{3});
+    EXPECT_EQ(deleted_topic_retention_ms(cluster.state()), 3'600'000);
+    EXPECT_THAT(warnings(), ElementsAre(HasSubstr("node 3: deleted.topic.retention.ms=0 (the")));
+}
+
+TEST_F(SharedDefaultsTest, TheActiveControllersOwnDynamicConfigDoesNotApply) {
+    start_three({{"deleted.topic.retention.ms", "3600000"}});
+    alter(cluster.state().self, "deleted.topic.retention.ms", "0");
+    EXPECT_EQ(deleted_topic_retention_ms(cluster.state()), 3'600'000);
+}
+
+TEST_F(SharedDefaultsTest, OneBrokerCannotEraseDeletedTopicsSooner) {
+    start_three();
+    start(k2, {{"deleted.topic.min.free.percent", "90"}});
+    EXPECT_EQ(cluster.state().configs().broker_int("deleted.topic.min.free.percent"), 10);
+    EXPECT_THAT(warnings(), ElementsAre(HasSubstr("node 2: deleted.topic.min.free.percent=90")));
+}
+
+TEST_F(SharedDefaultsTest, ABlankBrokerIsNoWitnessOfADeletedTopic) {
+    start_three();
+    add_offline_partition();
+    unregister(k0);
+    cluster.replay({metadata::deleted_topic_record({cluster.image()->topic(kTopic)})});
+    unregister(k2);
+    start(k0, {}, {{2, 2}});
+    EXPECT_EQ(cluster.image()->deleted_topic(kTopic)->lost_brokers, BrokerIds{k0});
 }
 
 TEST_F(SharedDefaultsTest, AnUnregisteredBrokerIsAWitnessOnlyWithItsOwnDisk) {

@@ -78,8 +78,8 @@ void add_shared_default_events(const metadata::Image& before, const metadata::Im
         if (!contains(logged, warning)) out.push_back({Event::warning, std::move(warning)});
     if (before.shared_configs() == nullptr) return;
     for (const auto& option : config::shared_options()) {
-        const auto old = option.value_of(before.shared_configs()->files, after.broker_count());
-        const auto now = option.value_of(after.shared_configs()->files, after.broker_count());
+        const auto old = option.value_of(before.shared_configs()->files, after);
+        const auto now = option.value_of(after.shared_configs()->files, after);
         if (old != now)
             out.push_back({Event::info, fmt::format("the cluster's {} changed from {} to {}{}",
                                                     option.name, old, now, after_colon(cause))});
