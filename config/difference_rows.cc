@@ -168,6 +168,11 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "Creating, growing or deleting an internal topic gets INVALID_TOPIC_EXCEPTION",
      .why = "Its partition count decides where each group and transaction is stored",
      .test = "tests/node/topics_test.cc::ClientsCantMakeGrowOrDeleteWhatIsInternal"},
+    {.name = "internal-topic-configs",
+     .what = "AlterConfigs keeps the configs that an internal topic was created with, unless it "
+             "names them",
+     .why = "Without its cleanup policy, committed offsets and transactions would expire",
+     .test = "controller/decisions/configs_test.cc::TheOlderRequestKeepsAnInternalTopicCompacted"},
     {.name = "dynamic-options",
      .what = "Listeners and their keys can't be changed by AlterConfigs (INVALID_REQUEST), and "
              "unknown names get INVALID_CONFIG. [Options](options.md) of absent features have no "

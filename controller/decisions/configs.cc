@@ -17,6 +17,7 @@
 #include "controller/decisions/registry_topic.h"
 #include "controller/decisions/security.h"
 #include "metadata/features.h"
+#include "metadata/internal_topics.h"
 #include "metadata/records.h"
 
 namespace controller {
@@ -206,13 +207,19 @@ v1::Record config_record_of(const Resource& r, const std::string& key,
     return metadata::broker_config_record(r.broker, key, value);
 }
 
-/// The options that commands such as `cluster resize` set. A tool that replaces a broker's configs
-/// does not know them, and must not call off a removal or a pause.
-Configs cluster_state_in(const Configs& configs) {
+/// The configs that the cluster has set for itself. A tool that replaces a resource's configs does
+/// not know them, and must not call off a removal or a pause, or let committed offsets expire.
+Configs cluster_state_in(const Resource& r) {
     Configs out;
+    const auto keep = [&](std::string_view name) {
+        if (const auto found = r.now.find(name); found != r.now.end()) out.insert(*found);
+    };
     for (const char* name :
          {config::broker_leaving, config::broker_stop_approved, config::balancer_enable})
-        if (const auto found = configs.find(name); found != configs.end()) out.insert(*found);
+        keep(name);
+    if (r.type == kTopicResource)
+        for (const auto& created_with : metadata::topic_policy(r.name).configs)
+            keep(created_with.name);
     return out;
 }
 
@@ -221,7 +228,7 @@ kafka::Outcome<Records> changed(const State& state, int8_t type, const std::stri
                                 const std::vector<ConfigChange>& changes, bool replace) {
     auto resource = find(state, type, name);
     if (!resource) return resource.error();
-    Configs next = replace ? cluster_state_in(resource->now) : resource->now;
+    Configs next = replace ? cluster_state_in(*resource) : resource->now;
     std::set<std::string_view> seen;
     for (const auto& c : changes) {
         if (!seen.insert(c.name).second) return invalid_request("duplicate config " + c.name);

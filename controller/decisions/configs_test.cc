@@ -370,6 +370,16 @@ TEST_F(AlterConfigs, TheOlderRequestReplacesAll) {
     EXPECT_TRUE(topic().empty());
 }
 
+TEST_F(AlterConfigs, TheOlderRequestKeepsAnInternalTopicCompacted) {
+    const std::string offsets = "__consumer_offsets";
+    cluster.replay({metadata::topic_record(offsets, {2, 2}),
+                    metadata::topic_config_record(offsets, "cleanup.policy", "compact"),
+                    metadata::topic_config_record(offsets, "segment.ms", "7")});
+    replace(offsets, {{"retention.ms", "1000"}});
+    EXPECT_EQ(cluster.image()->topic_configs(offsets),
+              (config::Configs{{"cleanup.policy", "compact"}, {"retention.ms", "1000"}}));
+}
+
 TEST_F(AlterConfigs, EmptyRequestsGetEmptyAnswers) {
     EXPECT_TRUE(incremental_alter_configs(cluster.state(), {}).response.responses.empty());
     EXPECT_TRUE(alter_configs(cluster.state(), {}).response.responses.empty());
