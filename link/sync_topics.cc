@@ -8,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "base/contains.h"
 #include "config/balancer_options.h"
+#include "config/shared_options.h"
 #include "config/topic_options.h"
 #include "metadata/internal_topics.h"
 
@@ -51,7 +52,8 @@ int64_t retention_limit(const std::string& text) {
                                                         : std::numeric_limits<int64_t>::max();
 }
 
-/// For a copy that may keep more than its source: its retention is only ever raised.
+/// For a copy that may keep more than its source: its retention is only ever raised, and its
+/// cleanup.policy gains no way to remove records.
 void keep_longer_retention(const SelectedTopic& topic, config::Configs& wanted) {
     config::Configs current = *topic.copy->configs;
     current.insert(topic.retention.begin(), topic.retention.end());
@@ -62,6 +64,11 @@ void keep_longer_retention(const SelectedTopic& topic, config::Configs& wanted) 
             retention_limit(ours->second) > retention_limit(theirs->second))
             wanted.erase(theirs);
     }
+    const auto ours = current.find("cleanup.policy");
+    const auto theirs = wanted.find("cleanup.policy");
+    if (ours == current.end() || theirs == wanted.end()) return;
+    const config::SharedOption policy{.safer = config::SharedOption::Safer::common};
+    theirs->second = policy.safer_value(theirs->second, ours->second);
 }
 
 std::vector<kafka::ConfigValue> config_changes(const config::Configs& current,

@@ -44,7 +44,7 @@ struct SelectedTopic {
     int32_t partitions = 0;
     std::shared_ptr<const metadata::Topic> copy;  // null: it is to be created
     bool holds_schemas = false;                   // it becomes, or is, our registry's topic
-    config::Configs retention = {};               // the copy's effective retention_options
+    config::Configs retention = {};               // its effective retention and cleanup.policy
 };
 
 struct TopicSelection {

@@ -118,6 +118,15 @@ TEST_F(TopicSyncTest, OnlyRaisesTheRetentionOfACopyThatMayKeepMore) {
     EXPECT_THAT(changed_configs(), ElementsAre("retention.bytes=-1"));
 }
 
+TEST_F(TopicSyncTest, DoesNotBeginToCompactACopyThatMayKeepMore) {
+    add_copy("orders", 1, {}, {{"cleanup.policy", "delete"}});
+    at_source("orders");
+    describe("cleanup.policy", "compact", kSetForTopic);
+    EXPECT_THAT(changed_configs(), ElementsAre("cleanup.policy=compact"));
+    settings.follow_log_start = false;
+    EXPECT_THAT(changed_configs(), ElementsAre("cleanup.policy="));
+}
+
 TEST_F(TopicSyncTest, CopiesTheSchemasIntoTheRegistryWhateverThePatterns) {
     at_source("_schemas").is_internal = true;
     settings.topics = {{"orders"}, {}};

@@ -50,9 +50,12 @@ std::vector<kafka::SyncLinkRequest> topic_requests(
 void add_effective_retention(const SyncContext& context, links::TopicSelection& selection) {
     const Settings& broker = context.broker_settings();
     const config::ConfigView configs(context.image(), broker.id, broker.static_configs);
-    for (links::SelectedTopic& topic : selection.topics)
+    for (links::SelectedTopic& topic : selection.topics) {
         for (const char* const option : links::retention_options)
             topic.retention[option] = std::to_string(configs.topic_int(topic.name, option));
+        topic.retention["cleanup.policy"] =
+            configs.topic(topic.name, "cleanup.policy").value.value_or("");
+    }
 }
 
 /// Apart from the sync of topics, whose notes are replaced once the source is unreachable.
