@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "cli/cluster/features.h"
 #include "cli/cluster/look.h"
 #include "cli/cluster/overview.h"
 #include "cli/commands/link.h"
@@ -10,6 +11,7 @@
 #include "cli/terminal/prompt.h"
 #include "io/shard.h"
 #include "link/sync_topics.h"
+#include "metadata/features.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {
@@ -49,6 +51,20 @@ struct PlannedReversal {
                 counted(unreported_replicas(), "replica") +
                 " did not report. One that is offline sets its records aside when it returns; one "
                 "of release 0.3.0 drops those that exceed log.set.aside.bytes");
+    }
+
+    void warn_of_missing_records() const {
+        constexpr size_t max_names = 10;
+        std::vector<std::string> names;
+        for (const ReversedPartition& p : partitions)
+            if (p.missing() > 0)
+                names.push_back(fmt::format("{} (offsets {} to {})", partition_text(p.name),
+                                            p.source.start, p.here.start - 1));
+        if (!names.empty())
+            print_warning("the source has older records that this cluster will still lack: " +
+                          abridged(names, max_names) +
+                          ". To copy such a topic again, pause the link afterwards, delete the "
+                          "topic here, and resume");
     }
 };
 
@@ -134,6 +150,12 @@ struct LinkReverse : LinkCommand {
         ASSIGN_OR_RETURN(request.options, link_options_of(flags, io::wall_clock()));
         ASSIGN_OR_RETURN(PlannedReversal planned, plan(request));
         planned.warn_of_unreported_replicas();
+        planned.warn_of_missing_records();
+        if (undo)
+            print_note(
+                "groups that have members here, or no offset at the source, keep what they "
+                "committed in the drill. Stop and delete them, or a failover makes them skip "
+                "records");
         if (dry_run) print_reversal_plan(common.format, planned);
         if (!planned.plan.blockers.empty())
             return with_exit_code(Exit::unmet,
@@ -222,9 +244,15 @@ struct LinkReverse : LinkCommand {
         if (given.follow_log_start.has_value()) return FollowStart{given.follow_log_start, true};
         ASSIGN_OR_RETURN(const auto links, here.retry([&] { return list_links(here); }));
         const auto link = std::ranges::find(links, name, &DescribedLink::name);
-        if (link == links.end()) return FollowStart();
-        ASSIGN_OR_RETURN(const auto stored, link_settings(link->options));
-        return FollowStart{stored.follow_log_start, false};
+        if (link != links.end()) {
+            ASSIGN_OR_RETURN(const auto stored, link_settings(link->options));
+            if (stored.follow_log_start.has_value()) return FollowStart{stored.follow_log_start};
+        }
+        ASSIGN_OR_RETURN(Connection* const broker, here.any());
+        ASSIGN_OR_RETURN(const int16_t level,
+                         finalized_level(*broker, metadata::kMetadataVersion, here.deadline()));
+        // Below this level a broker may run 0.3.0, or be rolled back to it, whose default is true.
+        return level < metadata::kLevelWithSafeguards ? FollowStart{true} : FollowStart();
     }
 
     /// Such as a topic that was created just before the failover, or deleted after it.

@@ -50,6 +50,11 @@ int64_t ReversedPartition::history() const {
     return std::max<int64_t>(std::min({cut, source.start, here.end}) - here.start, 0);
 }
 
+int64_t ReversedPartition::missing() const {
+    // A log that starts after the cut is emptied, and copied again.
+    return here.start > cut ? 0 : std::max<int64_t>(here.start - source.start, 0);
+}
+
 ReversedPartitions reversed_partitions(const Reversals& reversals, const OffsetListing& here,
                                        const OffsetListing& source) {
     ReversedPartitions out;

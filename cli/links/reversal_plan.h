@@ -24,6 +24,8 @@ struct ReversedPartition {
     int64_t lost() const;
     /// The number of offsets below the cut that the source has deleted, or never copied.
     int64_t history() const;
+    /// The number of offsets at the source's start that this cluster lacks, and will not copy.
+    int64_t missing() const;
 };
 using ReversedPartitions = std::vector<ReversedPartition>;
 

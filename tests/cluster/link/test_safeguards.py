@@ -53,6 +53,18 @@ def test_a_reversal_keeps_the_history_that_the_standby_lacks(source: Cluster, de
     source("link", "verify", "ledger", "--full")
 
 
+def test_below_level_13_a_reversal_must_be_told_to_keep_history(destination: Cluster, tmp_path: pathlib.Path) -> None:
+    with running_moldau(tmp_path / "primary") as primary:
+        primary("cluster", "features", "downgrade", "--feature", "metadata.version=12")
+        primary("topic", "create", "annals", "-p", 1)
+        primary.produce("annals", ["a", "b"])
+        create_link(destination, "annals", primary.address(), "annals", "--from", "latest", "--wait")
+        destination("link", "failover", "annals", "--yes")
+        assert "follow.log.start=false" in primary(*reversal("annals", destination), "--yes", code=UNMET).err
+        primary(*reversal("annals", destination), "--yes", "--wait", "--set", "follow.log.start=false")
+        assert primary.consume("annals") == ["a", "b"]
+
+
 def test_a_torn_transaction_is_set_aside_whole(source: Cluster, destination: Cluster) -> None:
     source("topic", "create", "bookings", "-p", 1)
     bank = producer(source, "bank", **NO_TRANSACTION_TIMEOUT)
@@ -94,6 +106,21 @@ def test_a_drill_is_undone(source: Cluster, destination: Cluster) -> None:
     assert destination.consume("drilled") == ["before", "real 1", "real 2"]
     assert set_aside(destination, "drilled") == ["drill"]
     assert link_status(destination, "drilled")["options"]["topics.include"] == "drilled*"
+
+
+def test_undoing_a_drill_names_the_records_that_it_deleted(source: Cluster, destination: Cluster) -> None:
+    source("topic", "create", "thinned", "-p", 1)
+    source.produce("thinned", ["a", "b", "c"])
+    create_link(destination, "thinned", source.address(), "thinned", "--wait")
+    destination("link", "failover", "thinned", "--yes")
+    destination("topic", "trim", "thinned", "--to", 2, "--yes")
+    undone = destination(*reversal("thinned", source), "--undo-failover", "--yes", "--wait")
+    assert "will still lack: thinned-0 (offsets 0 to 1)" in undone.err
+    destination("link", "pause", "thinned")
+    destination("topic", "delete", "thinned")
+    destination("link", "resume", "thinned")
+    wait_for_end(destination, "thinned", 3)
+    assert destination.consume("thinned") == ["a", "b", "c"]
 
 
 def test_producer_ids_and_an_empty_start_outlast_a_restart(source: Cluster, tmp_path: pathlib.Path) -> None:
