@@ -3,10 +3,12 @@
 
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/alter_configs.h"
+#include "cli/cluster/deleted_topics.h"
 #include "cli/cluster/topics.h"
 #include "cli/commands/config_changes.h"
 #include "cli/commands/offset_changes.h"
 #include "cli/commands/topic_selection.h"
+#include "cli/links/link_requests.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
@@ -87,6 +89,7 @@ struct Delete {
             RETURN_IF_ERROR(approve(*names));
             client.set_deadline(common.deadline());  // the prompt may outlast --timeout
         }
+        if (!yes && !erase && is_interactive()) RETURN_IF_ERROR(approve_copies(client, *names));
         TopicOutcomes outcomes;
         std::vector<std::string> kept;
         const auto disposal = erase ? kafka::Disposal::erase : kafka::Disposal::keep;
@@ -109,6 +112,11 @@ struct Delete {
         const std::set<std::string> distinct(names.begin(), names.end());
         ASSIGN_OR_RETURN(const auto topics, if_exists ? existing_topics(client, distinct)
                                                       : find_topics(client, names));
+        for (const Topic& topic : topics)
+            if (topic.is_internal)
+                return failure(kafka::ErrorCode::invalid_topic_exception,
+                               "internal topics are managed by the cluster itself",
+                               "can't delete topic '" + topic.name.value_or("") + "'");
         ASSIGN_OR_RETURN(auto partitions, select_partitions(topics));
         ASSIGN_OR_RETURN(const auto listing,
                          list_available_offsets(client, {.partitions = std::move(partitions)}));
@@ -124,7 +132,38 @@ struct Delete {
             add_row(partition, found.range.start, found.range.end);
         for (const auto& [partition, reason] : listing.errors) add_row(partition, Json(), Json());
         print_partition_rows(common.format, {"TOPIC", "P", "START", "END"}, rows);
+        if (!topics.empty()) print_note(disposal_text(client, topics));
         return finish_dry_run(listing);
+    }
+
+    /// Says whether the deletion could be undone.
+    std::string disposal_text(KafkaClient& client, const std::vector<Topic>& topics) const {
+        constexpr const char* erased = "the messages would be erased, and could not be undeleted";
+        if (erase) return erased;
+        const auto deleted = describe_deleted_topics(client, topics.front().name);
+        if (absl::IsFailedPrecondition(deleted.status())) return erased;
+        if (!deleted.ok())
+            return "it is unknown whether this could be undone: " + base::message(deleted.status());
+        if (deleted->retention_ms == 0) return erased;
+        std::string out = "moldau topic undelete could undo this, unless space is short";
+        const auto copies = read_only_copies(client);
+        for (const Topic& topic : topics)
+            if (const auto name = topic.name.value_or(""); copies.contains(name))
+                out += "; but not for " + name + ", which is a link's copy";
+        return out;
+    }
+
+    base::Status approve_copies(KafkaClient& client, std::vector<std::string> names) const {
+        constexpr size_t max_names = 10;
+        const auto copies = read_only_copies(client);
+        std::erase_if(names, [&](const std::string& name) { return !copies.contains(name); });
+        if (names.empty()) return base::ok();
+        RETURN_IF_ERROR(
+            confirm("A link's copy can't be undeleted, even if the source lacks its "
+                    "messages. Erase " +
+                    abridged(names, max_names) + "?"));
+        client.set_deadline(common.deadline());
+        return base::ok();
     }
 
     static void note_kept(const std::vector<std::string>& names) {
@@ -175,7 +214,7 @@ void add_topic(CLI::App& app, Chosen& chosen) {
     remove->add_flag("--dry-run", remove_options->dry_run,
                      "Only show the offsets that would be deleted");
     remove->add_flag("-y,--yes", remove_options->yes,
-                     "Delete what --regex matches without a prompt");
+                     "Delete what --regex matches, or a link's copy, without a prompt");
     remove->add_flag("--erase", remove_options->erase,
                      "Erase the messages now, so that the topic can't be undeleted");
     add_topic_undelete(*topic, chosen);

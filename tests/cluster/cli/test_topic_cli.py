@@ -14,6 +14,10 @@ def test_a_dry_run_of_delete_shows_the_offsets_and_keeps_them(running):
     running.produce("previewed", ["a", "b"])
     plan = running("topic", "delete", "previewed", "absent", "--if-exists", "--dry-run", "-o", "json")
     assert plan.json == [{"topic": "previewed", "partition": 0, "start": 0, "end": 2}]
+    assert "undelete could undo this" in plan.err
+    assert "would be erased" in running("topic", "delete", "previewed", "--erase", "--dry-run").err
+    running("consume", "previewed", "-g", "previewers", "-e")
+    assert "internal topics" in running("topic", "delete", "__consumer_offsets", "--dry-run", code=ERROR).err
     assert running("topic", "delete", "--regex", "absent.*", "--if-exists", "--dry-run", "-o", "json").json == []
     running("topic", "delete", "previewed")
 
