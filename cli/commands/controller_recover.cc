@@ -11,6 +11,7 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
+#include "metadata/deleted_topic.h"
 #include "metadata/features.h"
 
 namespace cli {
@@ -45,6 +46,14 @@ std::vector<std::string> recovery_warnings(const broker::Survivor& survivor,
     if (!plan.without_replica.empty())
         out.push_back("all records may be lost, as no replica is known to have survived: " +
                       abridged(plan.without_replica, max_names));
+    std::vector<std::string> deleted;
+    for (const auto& [id, kept] : survivor.image->deleted_topics())
+        deleted.push_back(absl::StrCat(kept->topic->name, " (", id.to_string(), ")"));
+    if (!deleted.empty())
+        out.push_back(
+            "deleted topics can no longer be undeleted. Their directories stay until you "
+            "remove them: " +
+            abridged(deleted, max_names));
     if (!metadata::log_reports_served(*survivor.image))
         out.push_back(absl::StrCat("the recovery raises metadata.version to ",
                                    metadata::kLevelWithLogReports));

@@ -39,6 +39,11 @@ def moldau(*arguments, **how):
     return kubectl("exec", "moldau-0", "--", "moldau", *arguments, **how)
 
 
+def all_vote():
+    members = json.loads(moldau("controller", "status", "-o", "json"))["members"]
+    return {member["role"] for member in members} == {"leader", "voter"}
+
+
 def pod(name):
     return json.loads(kubectl("get", "pod", name, "--output=json"))
 

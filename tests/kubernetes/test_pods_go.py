@@ -1,7 +1,5 @@
 """Pods go, one after the other or without a word, and clients must not notice."""
 
-import json
-
 import pytest
 
 from tests.harness.waiting import wait_until
@@ -9,6 +7,7 @@ from tests.kubernetes.clients import clients, lab, watcher
 from tests.kubernetes.deployed import (
     BASE,
     PODS,
+    all_vote,
     deploy,
     kubectl,
     moldau,
@@ -84,11 +83,6 @@ def test_the_lab_takes_a_disk_from_a_pod(tmp_path):
     before = claims()
     assert "Nothing was lost" in lab(scenario, tmp_path)
     assert len(before - claims()) == 1
-
-
-def all_vote():
-    members = json.loads(moldau("controller", "status", "-o", "json"))["members"]
-    return {member["role"] for member in members} == {"leader", "voter"}
 
 
 def test_a_pod_comes_back_without_its_disk(tmp_path):

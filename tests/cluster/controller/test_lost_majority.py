@@ -96,6 +96,8 @@ def stale(site: Site) -> Site:
 
 
 def test_two_of_three_disks_are_lost(site: Site) -> None:
+    site.write("gone", OLD)
+    site.must("topic", "delete", "gone")
     site.kill(1)
     site.kill(2)
     site.lose(1, 2)
@@ -110,6 +112,7 @@ def test_two_of_three_disks_are_lost(site: Site) -> None:
     plan = site.offline("recover", 0, "--dry-run").json
     assert [peer["metadata"] for peer in plan["peers"]] == ["empty", "empty"]
     assert (plan["partitions_in_sync"], plan["recovered"]) == (1, False)
+    assert any("no longer be undeleted" in warning and "gone (" in warning for warning in plan["warnings"])
     assert site.offline("recover", 0).json == {**plan, "recovered": True}
     assert "the majority is not lost" in site.offline("recover", 0, code=ERROR).err
     site.serve(0)
