@@ -1,4 +1,4 @@
-// What only the newest metadata.version has: elections by logs, and topics that can be undeleted.
+// Elections by logs and topics that can be undeleted, which need the newest metadata.version.
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/log_reports.h"

@@ -53,7 +53,7 @@ def test_a_reversal_keeps_the_history_that_the_standby_lacks(source: Cluster, de
     source("link", "verify", "ledger", "--full")
 
 
-def test_below_level_13_a_reversal_must_be_told_to_keep_history(destination: Cluster, tmp_path: pathlib.Path) -> None:
+def test_below_level_13_a_reversal_needs_the_option_for_history(destination: Cluster, tmp_path: pathlib.Path) -> None:
     with running_moldau(tmp_path / "primary") as primary:
         primary("cluster", "features", "downgrade", "--feature", "metadata.version=12")
         primary("topic", "create", "annals", "-p", 1)
