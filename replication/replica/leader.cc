@@ -109,8 +109,9 @@ bool Replica::must_copy_again(const Attach& a) const {
         log_.end_of_epoch(a.last_epoch).end == start)
         return true;
     // Its log start may come from records that an unclean election lost. It would then lack those
-    // that have their offsets now.
-    if (a.last_epoch < 0 && a.start > start && row_.recovery_epoch >= 0) return true;
+    // that have their offsets now. With too few in sync it may be a witness, whose end must stay.
+    if (a.last_epoch < 0 && a.start > start && row_.recovery_epoch >= 0 && enough_in_sync())
+        return true;
     const storage::cleaner::Progress theirs{a.start, a.compacted, a.purged};
     const storage::cleaner::Progress own{start, log_.compacted(), log_.purged()};
     return (a.last_epoch >= 0 && needs_purged(theirs, own)) ||

@@ -96,6 +96,16 @@ TEST_F(ReturningReplicaTest, RestartsIfItIsEmptyAndStartsLaterThanAnUncleanLeade
     EXPECT_TRUE(accepts(a));
 }
 
+TEST_F(ReturningReplicaTest, AnEmptyOneKeepsItsEndWhileItMayBeAWitness) {
+    auto alone = row(1, 2, {me});
+    alone.row.recovery_epoch = 1;
+    core.assign(alone, now);
+    auto a = returning();
+    a.start = a.end = a.synced = 5;
+    a.last_epoch = -1;
+    EXPECT_TRUE(accepts(a));
+}
+
 TEST_F(ReturningReplicaTest, RestartsIfItMayHaveDivergedBelowTheLeadersStart) {
     log.first = 9;
     auto a = returning();

@@ -40,6 +40,10 @@ void Ghost::decided(const metadata::Partition& before) {
         // A replica that an end of a move makes leader was in the ISR, by the same decision.
         if (!led_before && !base::contains(now.isr, now.leader))
             fail("3: " + name(now.leader) + " leads from outside the ISR");
+        if (const Node& leader = nodes_.at(now.leader); leader.lacks_returned_records) {
+            unclean_epoch_ = now.leader_epoch;
+            lose_all_but(safely(leader), leader);
+        }
         if (now.last_recovery != before.last_recovery)
             lead_by_logs(before, now.leader, now.last_recovery.safe);
         else if (now.recovering && !led_before && now.isr == std::vector{now.leader})
@@ -172,13 +176,7 @@ void Ghost::lose_all_but(Offset end, const Node& leader) {
 
 /// What an unclean leader shows is what was committed before.
 void Ghost::adopt(Node& node) {
-    // A safe election may bring back what an earlier one lost. The other witnesses lack that, so it
-    // counts as committed only once it is committed again.
-    const auto& recovery = metadata_.row().last_recovery;
-    if (recovery.safe && recovery.epoch == node.core->epoch() &&
-        node.core->high_watermark() > last() &&
-        metadata::last_complete_replicas(metadata_.row()).size() > 1)
-        return exempt::lost_records_return.apply();
+    const bool returns = last() < node.core->high_watermark();
     while (last() < node.core->high_watermark()) {
         const bool known = last() >= node.log->start();
         committed_.push_back(known ? node.log->at(last()) : Record{.producer = kUnknown});
@@ -186,6 +184,19 @@ void Ghost::adopt(Node& node) {
     committed_in_[node.core->epoch()] = last();
     node.agrees = last();
     count(node);
+    if (returns) excuse_eligible_leaders();
+}
+
+/// A safe election may bring back records that an earlier one lost. It keeps the ELR, whose members
+/// lack them, so they may be lost again.
+void Ghost::excuse_eligible_leaders() {
+    for (const BrokerId id : metadata_.row().elr) {
+        Node& member = nodes_.at(id);
+        compare(member);
+        if (safely(member) >= last()) continue;
+        exempt::lost_records_return.apply();
+        member.lacks_returned_records = true;
+    }
 }
 
 /// By the log of who leads: what it has deleted may be another version than was committed here.
@@ -318,9 +329,15 @@ void Ghost::check_set_aside(const Node& node, const Cut& cut) {
     }
 }
 
-void Ghost::cuts(const Node& node, const Cut& cut) {
+void Ghost::cuts(Node& node, const Cut& cut) {
     ++truncations;
     check_set_aside(node, cut);
+    // An empty follower copies what its leader has before its own start: see must_copy_again().
+    if (cut.restart && cut.to < node.high_watermark && node.log->start() == node.log->end() &&
+        !base::contains(metadata::last_complete_replicas(metadata_.row()), node.id)) {
+        exempt::empty_log_restarted.apply();
+        node.high_watermark = cut.to;
+    }
     // It follows a leader that an unclean election has put out of office.
     if (node.core->epoch() < unclean_epoch_) return;
     // A leader that nobody has told yet that it leads no more has not what others commit without
@@ -360,6 +377,7 @@ void Ghost::took_role(Node& node) {
 void Ghost::check_member(const Node& node, const char* what) {
     // One that knows of its loss does not lead, and has the controller remove it.
     if (node.damaged || safely(node) >= last() || (node.log && node.log->incomplete())) return;
+    if (node.lacks_returned_records) return;
     fail("2: " + name(node.id) + " of the " + what + " has " + std::to_string(safely(node)) +
          " of " + std::to_string(last()) + " committed");
 }
@@ -416,8 +434,13 @@ void Ghost::check_node(Node& node) {
 
 void Ghost::check() {
     if (broken_) return;
-    for (auto& [id, node] : nodes_) compare(node);
     const auto& row = metadata_.row();
+    for (auto& [id, node] : nodes_) {
+        compare(node);
+        if (node.lacks_returned_records)
+            node.lacks_returned_records =
+                safely(node) < last() && base::contains(metadata::last_complete_replicas(row), id);
+    }
     for (const BrokerId id : row.isr) check_member(nodes_.at(id), "ISR");
     for (const BrokerId id : row.elr) check_member(nodes_.at(id), "ELR");
     for (auto& [id, node] : nodes_) check_node(node);

@@ -50,7 +50,7 @@ class Ghost {
     /// The leader's high watermark moved.
     void advanced(Node&);
     void acknowledged(const Node&, const Waiting&);
-    void cuts(const Node&, const Cut&);
+    void cuts(Node&, const Cut&);
     void took_role(Node&);
     /// Of the process that was registered with that epoch, by the controller.
     void taken(BrokerId, int64_t broker_epoch, const Proposal&);
@@ -68,6 +68,7 @@ class Ghost {
     void check_set_aside(const Node&, const Cut&);
     void lose_all_but(Offset end, const Node& leader);
     void adopt(Node&);
+    void excuse_eligible_leaders();
     void count(const Node& leader);
     void compare(Node&);
     void check_member(const Node&, const char* what);

@@ -58,6 +58,8 @@ struct Node {
     /// It has lost synced records, and has not caught up since.
     bool harmed = false;
     bool blank = false;  // harmed only by the loss of its whole disk
+    /// It was in the ELR when records that had been lost came back with another replica.
+    bool lacks_returned_records = false;
     /// The log that it last replaced as unreadable.
     std::unique_ptr<Log> replaced_log;
 };
