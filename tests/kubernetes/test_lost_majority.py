@@ -29,7 +29,7 @@ def client(*arguments, stdin=""):
 
 def runbook():
     steps = steps_of("docs/runbooks/lost-majority.md")
-    return [shlex.split(step.text.replace("…", str(BASE)), comments=True)
+    return [shlex.split(step.text.replace("\\\n", "").replace("…", str(BASE)), comments=True)
             for step in steps if step.text.startswith("kubectl")]
 
 
