@@ -16,7 +16,6 @@ inline Exemption deposed_uncleanly("acknowledgements by a leader that an unclean
                                    60);
 inline Exemption deletion_forgotten("returns of deleted records", 2);
 inline Exemption lost_records_return("returns of lost records that the ELR lacks", 3);
-inline Exemption empty_log_restarted("falls of an empty follower's high watermark", 3);
 inline Exemption replaced_after_ack("commits on replaced logs", 2);
 
 }  // namespace replica::sim::exempt

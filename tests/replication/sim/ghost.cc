@@ -329,15 +329,9 @@ void Ghost::check_set_aside(const Node& node, const Cut& cut) {
     }
 }
 
-void Ghost::cuts(Node& node, const Cut& cut) {
+void Ghost::cuts(const Node& node, const Cut& cut) {
     ++truncations;
     check_set_aside(node, cut);
-    // An empty follower copies what its leader has before its own start: see must_copy_again().
-    if (cut.restart && cut.to < node.high_watermark && node.log->start() == node.log->end() &&
-        !base::contains(metadata::last_complete_replicas(metadata_.row()), node.id)) {
-        exempt::empty_log_restarted.apply();
-        node.high_watermark = cut.to;
-    }
     // It follows a leader that an unclean election has put out of office.
     if (node.core->epoch() < unclean_epoch_) return;
     // A leader that nobody has told yet that it leads no more has not what others commit without

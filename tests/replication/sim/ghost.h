@@ -50,7 +50,7 @@ class Ghost {
     /// The leader's high watermark moved.
     void advanced(Node&);
     void acknowledged(const Node&, const Waiting&);
-    void cuts(Node&, const Cut&);
+    void cuts(const Node&, const Cut&);
     void took_role(Node&);
     /// Of the process that was registered with that epoch, by the controller.
     void taken(BrokerId, int64_t broker_epoch, const Proposal&);
