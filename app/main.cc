@@ -60,8 +60,9 @@ int main(int argc, char** argv) {
     // gRPC's own resolver asks DNS for IPv6 addresses even of names that /etc/hosts has: without
     // DNS that takes longer than any call, and no node would reach another.
     ::setenv("GRPC_DNS_RESOLVER", "native", 0);
-    // The system's waits five seconds for a name server that is dead before it asks the next one.
-    ::setenv("RES_OPTIONS", "timeout:1", 0);
+    // By default the system waits five seconds for a dead name server before it asks the next one.
+    // With more attempts, it still accepts a response that takes up to ten.
+    ::setenv("RES_OPTIONS", "timeout:2 attempts:5", 0);
     app::adapt_to_host_paths();
 
     CLI::App app{"Moldau: an event-streaming broker that Kafka clients use unchanged.", "moldau"};

@@ -7,12 +7,12 @@
 #include <mutex>
 #include <optional>
 #include <system_error>
-#include <thread>
 #include <utility>
 #include <vector>
 
 #include "io/event_loop.h"
 #include "io/host.h"
+#include "io/resolver.h"
 #include "io/tcp_stream.h"
 
 namespace io {
@@ -20,7 +20,6 @@ namespace io {
 namespace {
 
 using boost::asio::ip::tcp;
-using Endpoints = base::Result<std::vector<tcp::endpoint>>;
 
 /// Ranks the errors of a host's addresses; the highest is reported. A refusal is taken as proof
 /// that the peer is gone, so it must not hide an address at which the peer may be alive.
@@ -42,13 +41,18 @@ int rank_of(int error) {
 /// The state that outstanding operations keep alive.
 class Dialer : public std::enable_shared_from_this<Dialer> {
   public:
-    Dialer(Shard& shard, std::chrono::milliseconds timeout, ConnectCallback done)
-        : shard_(shard), timeout_(timeout), watch_(shard.loop()), done_(std::move(done)) {}
+    Dialer(Shard& shard, uint16_t port, std::chrono::milliseconds timeout, ConnectCallback done)
+        : shard_(shard),
+          port_(port),
+          timeout_(timeout),
+          watch_(shard.loop()),
+          done_(std::move(done)) {}
 
-    void try_addresses(Endpoints endpoints) {
-        if (!done_) return;
-        if (!endpoints.ok()) return finish(base::unavailable(base::message(endpoints.status())));
-        endpoints_ = *std::move(endpoints);
+    /// Only the first call has an effect.
+    void try_addresses(const base::Result<Resolver::Addresses>& addresses) {
+        if (!done_ || !endpoints_.empty()) return;
+        if (!addresses.ok()) return finish(base::unavailable(base::message(addresses.status())));
+        for (const auto& ip : *addresses) endpoints_.emplace_back(ip, port_);
         try_next();
     }
     void cancel() {
@@ -99,6 +103,7 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
     }
 
     Shard& shard_;
+    const uint16_t port_;
     const std::chrono::milliseconds timeout_;
     std::optional<Descriptor> socket_;
     Watch watch_;
@@ -110,16 +115,16 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
 };
 
 /// Passes a lookup's result to the shard, which may be gone by then.
-class LookupResult {
+class LookupResult final : public Resolver::Waiter {
   public:
     LookupResult(Shard& shard, std::weak_ptr<Dialer> dialer)
         : shard_(&shard), dialer_(std::move(dialer)) {}
 
-    void set(Endpoints endpoints) {
+    void on_resolved(base::Result<Resolver::Addresses> addresses) override {
         const std::scoped_lock lock(mutex_);
         if (shard_ == nullptr) return;
-        shard_->post([weak = dialer_, endpoints = std::move(endpoints)]() mutable {
-            if (const auto dialer = weak.lock()) dialer->try_addresses(std::move(endpoints));
+        shard_->post([weak = dialer_, addresses = std::move(addresses)] {
+            if (const auto dialer = weak.lock()) dialer->try_addresses(addresses);
         });
     }
     void cancel() {
@@ -137,15 +142,13 @@ class TcpConnecting final : public Connecting {
   public:
     TcpConnecting(Shard& shard, const std::string& address, std::chrono::milliseconds timeout,
                   ConnectCallback done)
-        : dialer_(std::make_shared<Dialer>(shard, timeout, std::move(done))),
+        : dialer_(std::make_shared<Dialer>(shard, port_of(address).value_or(0), timeout,
+                                           std::move(done))),
           result_(std::make_shared<LookupResult>(shard, dialer_)) {
         const std::string host = host_of(address);
-        const auto port = port_of(address);
-        boost::system::error_code is_name;
-        const auto ip = boost::asio::ip::make_address(host, is_name);
-        if (!port) result_->set(base::invalid(address + " is not HOST:PORT"));
-        else if (is_name) look_up(host, *port);
-        else result_->set(std::vector{tcp::endpoint(ip, *port)});
+        if (!port_of(address)) result_->on_resolved(base::invalid(address + " is not HOST:PORT"));
+        else if (const auto ip = parse_ip(host)) result_->on_resolved(Resolver::Addresses{*ip});
+        else look_up(shard, host);
     }
     ~TcpConnecting() override {
         result_->cancel();
@@ -153,20 +156,18 @@ class TcpConnecting final : public Connecting {
     }
 
   private:
-    /// A lookup can't be cancelled and may take many seconds. On a thread of its own it delays no
-    /// other lookup, no sync and no shutdown.
-    void look_up(const std::string& host, uint16_t port) {
-        try {
-            std::thread([result = result_, host, port] {
-                result->set(resolve(host, port));
-            }).detach();
-        } catch (const std::system_error& error) {
-            result_->set(base::unavailable(host + ": " + error.what()));
-        }
+    void look_up(Shard& shard, const std::string& host) {
+        auto previous = shared_resolver().resolve(host, result_);
+        if (previous.addresses.empty()) return;
+        slow_lookup_ = shard.after(previous.slow_in,
+                                   [result = result_, addresses = std::move(previous.addresses)] {
+                                       result->on_resolved(addresses);
+                                   });
     }
 
     const std::shared_ptr<Dialer> dialer_;
     const std::shared_ptr<LookupResult> result_;
+    std::unique_ptr<Timer> slow_lookup_;
 };
 
 }  // namespace

@@ -21,7 +21,8 @@ using ConnectCallback = base::Function<void(base::Result<std::unique_ptr<Stream>
 
 /// Connects to HOST:PORT, trying each address of the host in turn, with set_tcp_timeout(). `done`
 /// runs on the shard, never inside this call. It fails with kUnavailable, and the message ends with
-/// "Connection refused" only if every address that this machine can reach refused.
+/// "Connection refused" only if every address that this machine can reach refused. If the lookup is
+/// slow, the addresses of the previous one are used: see Resolver.
 [[nodiscard]] std::unique_ptr<Connecting> connect(Shard&, const std::string& address,
                                                   std::chrono::milliseconds timeout,
                                                   ConnectCallback done);

@@ -99,7 +99,10 @@ class Dialler::Call final : public ByteFlow,
         const auto self = std::exchange(self_, nullptr);
         forget_timer();
         state_.calls.erase(this);
-        if (!how.ok()) line_->broken = true;
+        // A slow DNS lookup outlasts the calls that wait for it, and a new channel would repeat it.
+        const bool connecting =
+            absl::IsCancelled(how) && line_->channel->GetState(false) == GRPC_CHANNEL_CONNECTING;
+        if (!how.ok() && !connecting) line_->broken = true;
         input_ended(how);
         // Who uses the connection may let go of it later.
         line_.reset();

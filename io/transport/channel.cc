@@ -5,6 +5,7 @@
 #include <grpcpp/support/channel_arguments.h>
 
 #include "io/transport/connection.h"
+#include "io/transport/dns.h"
 #include "io/transport/security.h"
 
 namespace transport {
@@ -24,7 +25,10 @@ std::shared_ptr<grpc::Channel> connect(const std::string& address, const Channel
         arguments.SetInt(GRPC_ARG_CLIENT_IDLE_TIMEOUT_MS, ms(*options.most_idle));
     arguments.SetMaxReceiveMessageSize(static_cast<int>(options.most_message_bytes));
     arguments.SetMaxSendMessageSize(-1);
-    return grpc::CreateCustomChannel("dns:///" + address,
+    // The name that TLS verifies, even if the target lists IP addresses.
+    arguments.SetString(GRPC_ARG_DEFAULT_AUTHORITY, address);
+    log_dns_warning(address);
+    return grpc::CreateCustomChannel(channel_target(address),
                                      options.security != nullptr
                                          ? options.security->for_channel(address)
                                          : grpc::InsecureChannelCredentials(),

@@ -2,12 +2,15 @@
 
 #include <utility>
 
+#include "io/transport/dns.h"
+
 namespace transport {
 
 ReconnectingStream::ReconnectingStream(io::Shard& home, Owner& owner, Options options)
     : home_(home), owner_(owner), options_(std::move(options)), random_(options_.jitter_seed) {}
 
 void ReconnectingStream::connect(const std::string& address, std::string hello) {
+    log_dns_warning(address);
     timed_out_ = false;
     set_timer(options_.call.handshake_timeout, [this] {
         timed_out_ = true;
