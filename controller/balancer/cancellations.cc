@@ -11,6 +11,7 @@ namespace {
 /// Why the replica that the move adds on this broker won't be of use; empty if it will.
 std::string target_problem(const Partition& p, const Broker& to, const Settings& settings) {
     if (!to.up && to.down_ms >= settings.settle_ms) return "is down";
+    if (to.lagging) return "is out of sync";
     if (to.cordoned) return to.leaving ? "is leaving" : "is cordoned";
     if (p.row->is_offline(to.id)) return "has lost the log";
     // Well above the limit for new moves, or the same move would start again.

@@ -30,7 +30,8 @@ void plan_racks(Schedule&);
 /// Evens out the number of replicas of each topic, and then of all topics.
 void plan_replica_counts(Schedule&);
 
-/// Evens out the number of preferred leaders of all topics, and then of each topic.
+/// Evens out the number of preferred leaders of all topics, and then of each topic. Moves a
+/// partition with traffic only where idle ones can't do that.
 void plan_leader_counts(Schedule&);
 
 /// Swaps leaders to even out client traffic. If there is nothing to swap, swaps replicas to even

@@ -34,6 +34,7 @@ struct Broker {
     bool drained = false;  // or approved to stop
     base::InstantMs down_ms = 0;
     bool suspect = false;  // a new log on it has lately failed
+    bool lagging = false;  // up, but out of most of its ISRs for balancer.settle.ms
     bool dead = false;     // down for so long that its replicas are to be replaced
 
     PartitionList replicas;
@@ -43,7 +44,7 @@ struct Broker {
     std::optional<Disk> disk;    // nullopt without a report
 
     /// Whether it takes new replicas and leaderships.
-    bool is_target() const { return up && !cordoned && !drained && !suspect; }
+    bool is_target() const { return up && !cordoned && !drained && !suspect && !lagging; }
     /// The share of its disk in use once all moves are complete. Requires `disk`.
     double final_usage() const;
     /// The same before any outgoing replica is freed, with `more_bytes` added.
@@ -60,7 +61,7 @@ struct Partition {
     int64_t bytes_out = 0;
     /// It may be moved to even out the load: it is healthy, and no operator has a claim on it.
     bool movable = false;
-    /// It is being reassigned, or has a move in the plan.
+    /// It is being reassigned, has a move in the plan, or has just changed its leader.
     bool busy = false;
     // Copied from `row`, so that passes over all partitions miss the cache less often:
     bool reassigning = false;
@@ -69,6 +70,8 @@ struct Partition {
     BrokerIndex leader = no_leader;
 
     bool has(BrokerIndex) const;
+    /// Whether no broker reports traffic. Any counts: a queue's few bytes may be long jobs.
+    bool is_idle() const { return bytes_in == 0 && bytes_out == 0; }
 };
 
 struct Topic {

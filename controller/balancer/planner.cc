@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.h"
 #include "controller/balancer/goals.h"
 #include "controller/balancer/status.h"
 #include "metadata/features.h"
@@ -43,6 +44,41 @@ Lagging find_lagging(const controller::State& state, const Model& model) {
     return out;
 }
 
+/// By broker, whether it is out of more ISRs than it is in. A slow broker stays in those that can't
+/// do without it. Replicas that are new or offline, or have no leader to follow, don't count.
+std::vector<bool> mostly_out_of_sync(const Model& model) {
+    std::vector<int64_t> balance(model.brokers.size());
+    for (const Partition& p : model.partitions) {
+        if (p.replicas.size() == 1 || p.leader == no_leader) continue;
+        for (const BrokerIndex b : p.replicas) {
+            const base::BrokerId id = model.brokers[b].id;
+            if (p.all_in_sync || base::contains(p.row->isr, id)) ++balance[b];
+            else if (!base::contains(p.row->adding_replicas, id) && !p.row->is_offline(id))
+                --balance[b];
+        }
+    }
+    std::vector<bool> out;
+    out.reserve(balance.size());
+    for (const int64_t n : balance) out.push_back(n < 0);
+    return out;
+}
+
+std::vector<base::TopicPartition> with_new_leader(const metadata::Image& before,
+                                                  const metadata::Image& after) {
+    std::vector<base::TopicPartition> out;
+    for (const auto& [name, topic] : after.topics()) {
+        const auto old = before.topic(topic->id);
+        // Images share what has not changed.
+        if (!old || old == topic) continue;
+        for (size_t i = 0; i < std::min(old->partitions.size(), topic->partitions.size()); ++i) {
+            const auto& p = topic->partitions[i];
+            if (p != old->partitions[i] && p->leader_epoch != old->partitions[i]->leader_epoch)
+                out.push_back({topic->id, p->index});
+        }
+    }
+    return out;
+}
+
 /// Why the cluster is not calm enough to even out its load; empty if it is.
 std::string broker_disturbance(const metadata::Image& image, const Model& model,
                                const Settings& settings) {
@@ -57,6 +93,7 @@ std::string broker_disturbance(const metadata::Image& image, const Model& model,
         }
         if (!b.up) continue;
         if (b.drained && !b.cordoned) return name + " is drained";
+        if (b.lagging && !b.cordoned) return name + " is out of sync for most of its partitions";
         if (first == nullptr) first = image.broker(b.id);
         if (first->features != image.broker(b.id)->features)
             return "the brokers run different versions";
@@ -129,9 +166,13 @@ void Planner::observe_brokers(const metadata::Image& image, Model& model, const 
         return now - failed.second > settings.load_window_ms();
     });
     std::vector<BrokerState> states;
+    const std::vector<bool> out_of_sync = mostly_out_of_sync(model);
     for (Broker& b : model.brokers) {
+        b.lagging = b.up && out_of_sync[model.index_of(b.id)] &&
+                    out_of_sync_.observe(b.id, now) >= settings.settle_ms;
         if (b.registered)
-            states.emplace_back(b.id, image.broker(b.id)->epoch, b.up, b.cordoned, b.drained);
+            states.emplace_back(b.id, image.broker(b.id)->epoch, b.up && !b.lagging, b.cordoned,
+                                b.drained);
         b.suspect = failed_at_.contains(b.id);
         if (b.up) continue;
         b.down_ms = down_.observe({b.id, b.registered}, now);
@@ -139,9 +180,22 @@ void Planner::observe_brokers(const metadata::Image& image, Model& model, const 
             b.registered ? has_timed_out(b.down_ms, settings) : b.down_ms >= settings.settle_ms;
     }
     down_.end_round();
+    out_of_sync_.end_round();
     if (states == brokers_) return;
     brokers_ = std::move(states);
     brokers_changed_at_ = moved_at_ = now;
+}
+
+void Planner::observe_leaders(const metadata::ImagePtr& image, const Settings& settings,
+                              base::InstantMs now) {
+    if (previous_image_ && previous_image_ != image)
+        for (const auto& id : with_new_leader(*previous_image_, *image))
+            leader_changed_at_[id] = planned_at_;
+    std::erase_if(leader_changed_at_, [&](const auto& changed) {
+        return now - changed.second >= settings.leader_rest_ms();
+    });
+    previous_image_ = image;
+    planned_at_ = now;
 }
 
 void Planner::repair(Schedule& schedule, base::InstantMs now) {
@@ -162,6 +216,10 @@ std::string Planner::even_out_load(Schedule& schedule, const std::string& distur
     // More brokers may be about to join, or more topics to be deleted.
     const auto settled_ms = now - std::max(brokers_changed_at_, uneven_since_.value_or(now));
     if (settled_ms < settings.settle_ms) schedule.hold();
+    // Their clients may still be looking for the new leader.
+    for (Partition& p : schedule.model().partitions)
+        p.busy = p.busy || (!leader_changed_at_.empty() &&
+                            leader_changed_at_.contains(schedule.model().id_of(p)));
 
     plan_racks(schedule);
     plan_replica_counts(schedule);
@@ -189,6 +247,7 @@ Plan Planner::plan(metadata::ImagePtr image, const Loads& reports, base::Instant
     const Settings settings(state);
     Model model(state.image, loads);
     observe_brokers(state.image, model, settings, now);
+    observe_leaders(out.image, settings, now);
     out.status = describe_cluster(state.image, model, loads);
     out.cancellations = obsolete_moves(model, settings);
     for (const Cancellation& c : out.cancellations) failed_at_[c.failed_target] = now;

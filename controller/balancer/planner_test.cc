@@ -82,6 +82,50 @@ class PlannerTest : public testing::Test {
         }
     }
 
+    /// A topic with these replicas for each partition, which the balancer may move.
+    void place(const std::string& name, const std::vector<std::vector<int32_t>>& partitions) {
+        kafka::CreateTopicsRequest request;
+        auto& topic = request.topics.emplace_back();
+        topic.name = name;
+        topic.num_partitions = -1;
+        topic.replication_factor = -1;
+        for (const auto& replicas : partitions)
+            topic.assignments.push_back({static_cast<int32_t>(topic.assignments.size()), replicas});
+        const auto ids = cluster.next_ids(1);
+        cluster.commit(controller::create_topics(cluster.state(), request, ids, 0));
+        cluster.replay({metadata::topic_config_record(name, config::balancer_mode, "all")});
+    }
+
+    /// `count` topics of one partition.
+    void place_many(const std::string& prefix, int count, const std::vector<int32_t>& replicas) {
+        for (int n = 0; n < count; ++n) place(prefix + std::to_string(n), {replicas});
+    }
+
+    /// Runs until nothing is planned, while the topics named jobs* have a little traffic. Returns
+    /// how often their leaders have changed.
+    int run_with_busy_queues() {
+        int changes = 0;
+        for (int n = 0; n < 30; ++n) {
+            changes = 0;
+            kafka::ReportLoadRequest report;
+            for (const auto& [name, topic] : cluster.image()->topics()) {
+                if (!topic->name.starts_with("jobs")) continue;
+                report.partitions.push_back({topic->id, 0, 1, 0, 1});
+                changes += topic->partition(0)->leader_epoch;
+            }
+            loads[BrokerId{0}] = std::make_shared<const kafka::ReportLoadRequest>(report);
+            if (tick(settle_ms).status.planned_count == 0) return changes;
+        }
+        ADD_FAILURE() << "still busy";
+        return changes;
+    }
+
+    /// The broker stays active, but leaves all ISRs and leads nothing.
+    void fall_behind(int broker) {
+        cluster.stop(broker);
+        cluster.start(broker);
+    }
+
     std::vector<int> per_broker(int32_t BalanceStatus::Broker::*field) {
         std::vector<int> out;
         const Plan plan = tick();
@@ -350,6 +394,94 @@ TEST_F(PlannerTest, SwapsLeadersButNoDataWhenOneBrokerLeadsAllBusyPartitions) {
     std::set<BrokerId> leaders;
     for (const int index : busy) leaders.insert(row(index).leader);
     EXPECT_EQ(leaders.size(), 3U);
+}
+
+TEST_F(PlannerTest, EvensOutLeadersWithIdlePartitions) {
+    start(0, 2);
+    place_many("jobs-a", 20, {0, 1, 2});
+    place_many("jobs-b", 18, {1, 2, 0});
+    place_many("jobs-c", 18, {2, 0, 1});
+    place_many("quiet", 4, {0, 1, 2});
+    EXPECT_EQ(run_with_busy_queues(), 0);
+    EXPECT_THAT(per_broker(&BalanceStatus::Broker::leaders), testing::Each(20));
+}
+
+TEST_F(PlannerTest, PrefersAChainOfIdleLeadersToOneWithTraffic) {
+    start(0, 2);
+    place_many("jobs-a", 2, {0, 2});
+    place("jobs-b", {{1, 2}});
+    place("jobs-c", {{2, 1}});
+    place("quiet-a", {{0, 1}});
+    place("quiet-b", {{1, 2}});
+    // With these, each broker has six replicas.
+    place("jobs-d", {{0, 1}});
+    place("jobs-e", {{1, 0}});
+    place("jobs-f", {{2, 0}});
+    EXPECT_EQ(run_with_busy_queues(), 0);
+    EXPECT_THAT(per_broker(&BalanceStatus::Broker::leaders), testing::Each(3));
+}
+
+TEST_F(PlannerTest, MovesOnlyAsManyLeadersWithTrafficAsItMust) {
+    start(0, 2);
+    place_many("jobs", 4, {0, 1, 2});
+    place_many("quiet", 2, {0, 1, 2});
+    EXPECT_EQ(run_with_busy_queues(), 2);
+    EXPECT_THAT(per_broker(&BalanceStatus::Broker::leaders), testing::Each(2));
+}
+
+TEST_F(PlannerTest, MovesNoLeaderWithTrafficToEvenOutAnIdleTopic) {
+    start(0, 1);
+    place_many("jobs", 2, {0, 1});
+    place("t", {{0, 1}, {1, 0}});
+    EXPECT_EQ(run_with_busy_queues(), 0);
+    EXPECT_THAT(per_broker(&BalanceStatus::Broker::leaders), testing::Each(2));
+}
+
+TEST_F(PlannerTest, LetsANewLeaderRestBeforeItMovesAgain) {
+    start(0, 1);
+    place("t", {{0, 1}});
+    place("u", {{0, 1}});
+    cluster.replay({metadata::topic_config_record("u", config::balancer_mode, "off")});
+    tick();
+    ASSERT_EQ(tick(settle_ms).starting.size(), 1U);
+    for (const std::string name : {"v", "w"}) {
+        place(name, {{1, 0}});
+        cluster.replay({metadata::topic_config_record(name, config::balancer_mode, "off")});
+    }
+    EXPECT_TRUE(tick(250).starting.empty());
+    EXPECT_TRUE(tick(9'749).starting.empty());
+    EXPECT_EQ(tick(1).starting.size(), 1U);
+    EXPECT_EQ(row().leader, BrokerId{0});
+}
+
+TEST_F(PlannerTest, EvensOutNothingWhileALiveBrokerIsOutOfSync) {
+    start(0, 2);
+    place("t", {{2, 0}});
+    place("u", {{0, 1}, {1, 0}, {0, 1}, {1, 0}});
+    fall_behind(2);
+    tick();
+    for (const auto elapsed_ms : {settle_ms, 4 * failure_timeout_ms}) {
+        const Plan plan = tick(elapsed_ms);
+        EXPECT_TRUE(plan.starting.empty());
+        EXPECT_THAT(plan.status.detail, HasSubstr("broker 2 is out of sync"));
+    }
+    EXPECT_THAT(row().replicas, ElementsAre(BrokerId{2}, BrokerId{0}));
+    catch_up();
+    EXPECT_TRUE(tick().starting.empty()) << "it may fall behind again";
+    EXPECT_EQ(run_until_idle(), 2);
+}
+
+TEST_F(PlannerTest, RedirectsARepairWhoseTargetStaysOutOfSync) {
+    start(0, 3);
+    place("t", {{0, 1}});
+    place("u", {{2, 3}});
+    place("v", {{3, 1}});
+    cluster.configure(0, config::broker_leaving, "true");
+    ASSERT_EQ(tick().starting.at(0).to, BrokerId{2});
+    fall_behind(2);
+    EXPECT_TRUE(tick().cancellations.empty());
+    EXPECT_EQ(tick(settle_ms).cancellations.at(0).cause, "broker 2 is out of sync");
+    EXPECT_EQ(tick().starting.at(0).to, BrokerId{3});
 }
 
 TEST_F(PlannerTest, APlanIsDroppedIfABrokerHasChangedSince) {

@@ -22,4 +22,9 @@ base::InstantMs Settings::load_window_ms() const {
     return std::min(settle_ms, INT64_MAX / settle_times) * settle_times;
 }
 
+base::InstantMs Settings::leader_rest_ms() const {
+    constexpr base::InstantMs max_rest_ms = 10'000;
+    return std::min(settle_ms, max_rest_ms);
+}
+
 }  // namespace balancer

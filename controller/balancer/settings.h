@@ -25,6 +25,8 @@ struct Settings {
 
     /// How long nothing must have moved before sizes and traffic count as representative.
     base::InstantMs load_window_ms() const;
+    /// How long a partition with a new leader is not moved only to even out the load.
+    base::InstantMs leader_rest_ms() const;
 };
 
 }  // namespace balancer
