@@ -55,7 +55,7 @@ class Admin {
   private:
     void wait() { const AdminEvent event(rd_kafka_queue_poll(queue_.get(), patience_ms)); }
 
-    RdClient client_;
+    cli::RdKafka client_;
     Queue queue_;
 };
 

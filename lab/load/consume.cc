@@ -56,7 +56,7 @@ class RdReader final : public Reader {
     uint32_t process_;
     Op op_;
     const Ends* limit_;
-    RdClient client_;
+    cli::RdKafka client_;
     std::vector<int64_t> positions_;
 };
 
@@ -81,7 +81,7 @@ bool has_read(const Reader& reader, const Ends& ends) {
 
 /// `end` is RD_KAFKA_OFFSET_BEGINNING, or _END for the end offset at the client's isolation level.
 /// rd_kafka_query_watermark_offsets() returns both, but waits forever for a dead broker.
-rd_kafka_resp_err_t query_offset(int64_t end, const RdClient& client, const Partition& p,
+rd_kafka_resp_err_t query_offset(int64_t end, const cli::RdKafka& client, const Partition& p,
                                  int timeout_ms, int64_t& offset) {
     const cli::RdPartitions list(rd_kafka_topic_partition_list_new(1));
     auto* const one = rd_kafka_topic_partition_list_add(list.get(), p.topic.c_str(), p.number);
@@ -93,7 +93,7 @@ rd_kafka_resp_err_t query_offset(int64_t end, const RdClient& client, const Part
 }
 
 /// Finds the readable range of a partition. Fails while a transaction is open there.
-bool find_ends(const RdClient& committed, const RdClient& uncommitted, const Partition& p,
+bool find_ends(const cli::RdKafka& committed, const cli::RdKafka& uncommitted, const Partition& p,
                int timeout_ms, std::pair<int64_t, int64_t>& ends) {
     constexpr auto ok = RD_KAFKA_RESP_ERR_NO_ERROR;
     int64_t all = -1;
@@ -105,7 +105,7 @@ bool find_ends(const RdClient& committed, const RdClient& uncommitted, const Par
 
 }  // namespace
 
-RdClient make_consumer(Shared& shared, Isolation isolation) {
+cli::RdKafka make_consumer(Shared& shared, Isolation isolation) {
     auto config = shared.config();
     config.set("isolation.level",
                isolation == Isolation::committed ? "read_committed" : "read_uncommitted");
@@ -163,8 +163,8 @@ bool drain(Shared& shared, uint32_t process) {
 }
 
 Ends ends_of_all(Shared& shared) {
-    const RdClient committed = make_consumer(shared);
-    const RdClient uncommitted = make_consumer(shared, Isolation::uncommitted);
+    const cli::RdKafka committed = make_consumer(shared);
+    const cli::RdKafka uncommitted = make_consumer(shared, Isolation::uncommitted);
     Ends out;
     const auto until = shared.deadline();
     for (const Partition& p : shared.partitions) {
@@ -181,8 +181,8 @@ Ends ends_of_all(Shared& shared) {
 }
 
 void watch_ends(Shared& shared, uint32_t process) {
-    const RdClient committed = make_consumer(shared);
-    const RdClient uncommitted = make_consumer(shared, Isolation::uncommitted);
+    const cli::RdKafka committed = make_consumer(shared);
+    const cli::RdKafka uncommitted = make_consumer(shared, Isolation::uncommitted);
     for (uint32_t round = 0; !shared.end; ++round) {
         const auto number = static_cast<uint32_t>(round / 2 % shared.partitions.size());
         const Partition& p = shared.partitions[number];

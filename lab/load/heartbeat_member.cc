@@ -192,7 +192,7 @@ class HeartbeatMember final : public Member {
     const std::string group_, topic_;
     std::mt19937_64 random_;
     ProtocolClient client_;
-    RdClient consumer_;
+    cli::RdKafka consumer_;
     base::Uuid topic_id_;
     std::string id_;
     int32_t epoch_ = 0;

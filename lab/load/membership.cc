@@ -30,26 +30,8 @@ Membership::Membership(Shared& shared, uint32_t process, const std::string& grou
 }
 
 Membership::~Membership() {
-    if (shared_.cluster_lost || !close())
-        shared_.abandoned_members[process_].reset(client_.release());
-}
-
-/// Returns false on a timeout, which rd_kafka_consumer_close() does not have.
-bool Membership::close() {
-    const std::unique_ptr<rd_kafka_queue_t, cli::Destroy<rd_kafka_queue_destroy>> queue(
-        rd_kafka_queue_new(client_.get()));
-    if (RdError(rd_kafka_consumer_close_queue(client_.get(), queue.get()))) return false;
-    // Longer than a session, for which a commit may wait for its coordinator.
-    const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-    while (rd_kafka_consumer_closed(client_.get()) == 0) {
-        if (std::chrono::steady_clock::now() > until) {
-            shared_.log(std::string(rd_kafka_name(client_.get())) + " did not close in time");
-            return false;
-        }
-        constexpr int wait_ms = 50;
-        const cli::RdMessage ignored(rd_kafka_consume_queue(queue.get(), wait_ms));
-    }
-    return true;
+    if (shared_.cluster_lost) shared_.abandoned_members[process_].reset(client_.release());
+    else rd_kafka_consumer_close(client_.get());
 }
 
 cli::RdMessage Membership::poll(int wait_ms) {

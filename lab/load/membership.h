@@ -36,7 +36,6 @@ class Membership {
     rd_kafka_t* client() { return client_.get(); }
 
   private:
-    bool close();
     void rebalance(rd_kafka_resp_err_t event, rd_kafka_topic_partition_list_t* list);
     void assign(rd_kafka_topic_partition_list_t* list);
     bool fetch_committed(rd_kafka_topic_partition_list_t* list);
@@ -48,7 +47,7 @@ class Membership {
 
     Shared& shared_;
     uint32_t process_;
-    RdClient client_;
+    cli::RdKafka client_;
     std::map<uint32_t, int64_t> positions_;
 };
 

@@ -139,7 +139,7 @@ int64_t header_number(const cli::RecordView& record, std::string_view name) {
 
 /// Returns false if it times out.
 bool read_dead_letters(Shared& shared, uint32_t process) {
-    const RdClient consumer = make_consumer(shared);
+    const cli::RdKafka consumer = make_consumer(shared);
     const cli::RdPartitions list(rd_kafka_topic_partition_list_new(1));
     cli::rd_add(list, {shared.options.dead_letter_topic, 0}, 0);
     CHECK(rd_kafka_assign(consumer.get(), list.get()) == RD_KAFKA_RESP_ERR_NO_ERROR);

@@ -27,7 +27,7 @@ class RdSender final : public Sender {
     void on_delivery(const rd_kafka_message_t&);
 
     const bool transactional_;
-    RdClient client_;
+    cli::RdKafka client_;
 };
 
 }  // namespace lab::load

@@ -1,8 +1,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <future>
-#include <thread>
 
 #include "base/check.h"
 #include "base/endian.h"
@@ -10,17 +8,6 @@
 #include "lab/load/shared.h"
 
 namespace lab::load {
-
-void destroy_client(rd_kafka_t* client, int flags) {
-    const std::string name = rd_kafka_name(client);
-    std::packaged_task<void()> destroy([=] { rd_kafka_destroy_flags(client, flags); });
-    const auto destroyed = destroy.get_future();
-    std::thread thread(std::move(destroy));
-    if (destroyed.wait_for(std::chrono::seconds(10)) == std::future_status::ready)
-        return thread.join();
-    std::fprintf(stderr, "%s did not stop in time, and is abandoned\n", name.c_str());
-    thread.detach();
-}
 
 std::string Options::group(const std::string& kind) const {
     return groups + kind + "-" + std::to_string(run);
@@ -85,12 +72,12 @@ cli::RdConfig Shared::config() const {
     return out;
 }
 
-RdClient Shared::make_client(cli::RdConfig settings, rd_kafka_type_t type) const {
+cli::RdKafka Shared::make_client(cli::RdConfig settings, rd_kafka_type_t type) const {
     auto client = std::move(settings).make(type);
     if (!client.ok()) log(base::message(client.status()));
     CHECK(client.ok());
     if (type == RD_KAFKA_CONSUMER) rd_kafka_poll_set_consumer(client->get());
-    return RdClient(client->release());
+    return *std::move(client);
 }
 
 ReadMessage read_message(uint32_t partition, const rd_kafka_message_t& message) {

@@ -22,18 +22,12 @@ using RdError = std::unique_ptr<rd_kafka_error_t, cli::Destroy<rd_kafka_error_de
 using RdGroupMetadata = std::unique_ptr<rd_kafka_consumer_group_metadata_t,
                                         cli::Destroy<rd_kafka_consumer_group_metadata_destroy>>;
 
-/// Waits ten seconds at most, and then leaves the rest to a background thread: librdkafka may wait
-/// forever for a broker that is gone.
-void destroy_client(rd_kafka_t*, int flags);
-
-template <int flags>
-struct DestroyClient {
-    void operator()(rd_kafka_t* client) const { destroy_client(client, flags); }
-};
-using RdClient = std::unique_ptr<rd_kafka_t, DestroyClient<0>>;
 /// A group member that is destroyed without leaving its group, and so without callbacks.
-using AbandonedMember =
-    std::unique_ptr<rd_kafka_t, DestroyClient<RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE>>;
+struct DestroyWithoutClose {
+    void operator()(rd_kafka_t* client) const {
+        rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    }
+};
 
 /// The kind of client that produces to a topic.
 enum class Use : uint8_t {
@@ -119,8 +113,8 @@ struct Shared {
     /// `read_all`, but may be missing if the load is `given_up`.
     std::vector<std::pair<int64_t, int64_t>> ends;
     std::vector<uint64_t> next_values;  // by process; outlives a plain producer's restart
-    /// By process: members that could not close. Destroying one waits for its last commit.
-    std::vector<AbandonedMember> abandoned_members;
+    /// By process: members of a lost cluster. Destroying one waits until its last commit expires.
+    std::vector<std::unique_ptr<rd_kafka_t, DestroyWithoutClose>> abandoned_members;
     Counts plain, transactional, transformed, keys;
     std::atomic<uint64_t> committed{0}, aborted{0}, commits_in_doubt{0};  // transactions
     std::atomic<uint64_t> polled{0};
@@ -134,7 +128,7 @@ struct Shared {
     /// A client configuration with the settings from the command line.
     cli::RdConfig config() const;
     /// Creates a client from such a configuration, which must be valid.
-    RdClient make_client(cli::RdConfig, rd_kafka_type_t) const;
+    cli::RdKafka make_client(cli::RdConfig, rd_kafka_type_t) const;
     bool idempotent() const { return options.acks == "all"; }
     /// The deadline of a wait that starts now, and whether such a wait should end.
     std::chrono::steady_clock::time_point deadline() const;
@@ -145,7 +139,7 @@ struct Shared {
 
 enum class Isolation : uint8_t { committed, uncommitted };
 /// A consumer that is assigned its partitions explicitly, and reports their ends.
-RdClient make_consumer(Shared&, Isolation = Isolation::committed);
+cli::RdKafka make_consumer(Shared&, Isolation = Isolation::committed);
 
 /// Sends values until `no_more_sends`, then waits for the last responses.
 void produce(Shared&, uint32_t process);
