@@ -1,0 +1,58 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+
+namespace base {
+
+/// Whether one replica of a log is persistently slower than its peers. Times one write after the
+/// other. A write is late if it takes a minimum time, and several times as long as on the peers.
+/// All times are in the caller's unit.
+class Pace {
+  public:
+    static constexpr int64_t kSlowdown = 4;
+
+    /// The log has grown to `position`. That write is timed, unless an earlier one still is.
+    void appended(int64_t position, int64_t now) {
+        if (!write_) write_ = Write{position, now, std::nullopt};
+    }
+    /// The position of the timed write, as long as the peers don't have it.
+    std::optional<int64_t> awaits_peers() const {
+        return write_ && !write_->peers_took ? std::optional(write_->position) : std::nullopt;
+    }
+    void peers_reached(int64_t position, int64_t now) {
+        if (const auto awaited = awaits_peers(); awaited && position >= *awaited)
+            write_->peers_took = now - write_->appended_at;
+    }
+    /// The replica has the log up to `position`. A write that was not late clears its record.
+    void reached(int64_t position, int64_t min_delay, int64_t now) {
+        if (!write_ || position < write_->position) return;
+        const int64_t last = lateness(min_delay, now);
+        late_for_ = last > 0 ? late_for_ + last : 0;
+        write_.reset();
+    }
+    /// Stops timing the write, because the caller was paused and its time says nothing.
+    void discard() { write_.reset(); }
+
+    /// How long the latest writes have taken in total, as far back as all were late.
+    int64_t late_for(int64_t min_delay, int64_t now) const {
+        return late_for_ + lateness(min_delay, now);
+    }
+
+  private:
+    struct Write {
+        int64_t position = 0;
+        int64_t appended_at = 0;
+        std::optional<int64_t> peers_took;
+    };
+
+    int64_t lateness(int64_t min_delay, int64_t now) const {
+        if (!write_ || !write_->peers_took) return 0;
+        const int64_t delay = now - write_->appended_at;
+        return delay >= min_delay && delay >= kSlowdown * *write_->peers_took ? delay : 0;
+    }
+
+    std::optional<Write> write_;
+    int64_t late_for_ = 0;
+};
+
+}  // namespace base
