@@ -142,11 +142,26 @@ void Quorum::carry_out() {
     apply();
     answer_reads();
     tell_standing();
+    log_relief();
+}
+
+void Quorum::log_relief() {
+    const auto successor = raft_->relieved_by();
+    if (!successor || std::exchange(relieved_in_, raft_->term()) == raft_->term()) return;
+    spdlog::warn(
+        "[node {}] the disk of the metadata log is slower than those of the other voters, handing "
+        "over to controller {}",
+        log_->self().id, successor->id);
+}
+
+std::optional<base::InstantMs> Quorum::lagging_write() const {
+    return raft_->committed() > image_->position().index ? writing_since_ : std::nullopt;
 }
 
 void Quorum::begin_write() {
     auto write = raft_->take_write();
     if (!write) return;
+    writing_since_ = home_.now();
     metadata::ImagePtr snapshot;
     if (write->compact) {
         CHECK(to_compact_ && to_compact_->position().index == write->compact->position.index);
@@ -174,6 +189,7 @@ void Quorum::begin_write() {
 }
 
 void Quorum::written(raft::Write write, const base::Status& status, metadata::ImagePtr installed) {
+    writing_since_.reset();
     if (stopped_) return;
     if (!status.ok()) return fail(status);
     if (write.compact) to_compact_.reset();

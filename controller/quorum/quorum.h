@@ -89,6 +89,8 @@ class Quorum : public std::enable_shared_from_this<Quorum> {
 
     const Standing& standing() const { return standing_; }
     const raft::Raft& raft() const { return *raft_; }
+    /// When the write began that keeps this member from applying what the others have committed.
+    std::optional<base::InstantMs> lagging_write() const;
     /// What is committed and applied here.
     const metadata::ImagePtr& image() const { return image_; }
 
@@ -111,6 +113,7 @@ class Quorum : public std::enable_shared_from_this<Quorum> {
     void compact_if_due();
     void answer_reads();
     void tell_standing();
+    void log_relief();
     void fail(base::Status);
 
     io::Shards& shards_;
@@ -122,6 +125,8 @@ class Quorum : public std::enable_shared_from_this<Quorum> {
     base::InstantMs ticked_at_ = 0;  // Raft's clock stands there
     std::unique_ptr<io::Timer> timer_;
     base::InstantMs timer_at_ = 0;
+    std::optional<base::InstantMs> writing_since_;
+    raft::Term relieved_in_ = 0;  // the last term for which that was logged
 
     metadata::ImagePtr image_;
     size_t snapshot_bytes_;  // of the newest one

@@ -10,10 +10,11 @@ namespace raft {
 void Raft::tick_leader(Leader& leader) {
     const bool hears_majority =
         majority_of(configuration(), [&](const Member& m) { return heard_recently(leader, m); });
-    const bool alone = configuration().voters.size() == 1;
-    if (!hears_majority || (stalled() && !alone)) return become_follower(state_.term, std::nullopt);
+    if (!hears_majority) return become_follower(state_.term, std::nullopt);
     if (leader.transfer && now_ >= leader.transfer->until) leader.transfer.reset();
-    if (elapsed_ % options_.heartbeat_ticks == 0) broadcast_heartbeat(leader);
+    if (elapsed_ % options_.heartbeat_ticks != 0) return;
+    broadcast_heartbeat(leader);
+    transfer_if_slow(leader);
 }
 
 void Raft::broadcast_heartbeat(Leader& leader) {
@@ -34,6 +35,7 @@ Position Raft::append_own(Leader& leader, EntryKind kind, std::string data) {
     leader.uncommitted_bytes += entry.bytes();
     log_.append(std::move(entry));
     pending_.changed_from(log_.last());
+    leader.disk.appended(log_.last(), now_);
     return log_.last_position();
 }
 
@@ -219,6 +221,8 @@ void Raft::advance(Leader& leader) {
         return m == options_.self ? pending_.durable() : leader.peers.at(m).match;
     };
     const Index safe = reached_by_majority(configuration(), durable);
+    leader.disk.reached(pending_.durable(), late_write_ticks(), now_);
+    leader.disk.peers_reached(safe, now_);
     if (safe <= committed_ || log_.term_at(safe) != state_.term) return;
     leader.uncommitted_bytes -= log_.bytes(committed_ + 1, safe + 1);
     commit_to(safe);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/expected.h"
+#include "base/pace.h"
 #include "base/status.h"
 #include "controller/raft/configuration.h"
 #include "controller/raft/log.h"
@@ -32,8 +33,8 @@ struct Options {
     /// five times as often. After a power loss there is no leader to wait for, and if there is one,
     /// pre-votes don't disturb it.
     bool eager_start = false;
-    /// A leader whose disk has not finished a write for so long steps down, if others could lead,
-    /// and nobody campaigns while its disk is so; 0: however long.
+    /// A leader whose writes have been late for so long (see base::Pace) hands over to the most
+    /// up-to-date voter. Nobody campaigns while one write takes so long. 0: neither applies.
     int stalled_write_ticks = 0;
 
     size_t most_append_bytes = 1 << 20;  // in one message, but always one entry
@@ -151,6 +152,8 @@ class Raft {
     /// Whether this member leads, and has heard that one within the time of an election, or not led
     /// for so long.
     bool hears(const Member&) const;
+    /// To whom this leader is handing over because its own disk is slow.
+    std::optional<Member> relieved_by() const;
     /// The oldest snapshot that is being sent to anyone: it should stay readable.
     std::optional<Index> snapshot_in_use() const;
 
@@ -169,12 +172,14 @@ class Raft {
     struct Transfer {
         Member to;
         int64_t until = 0;  // tick
+        bool for_slow_disk = false;
     };
     struct Leader {
         std::map<Member, Progress> peers;
         ReadRounds reads;
         std::optional<Transfer> transfer;
         size_t uncommitted_bytes = 0;
+        base::Pace disk;  // its own writes, against the commits
     };
     struct Receiving {  // a snapshot, from a leader in its term
         Member from;
@@ -247,6 +252,8 @@ class Raft {
     // requests.cc
     void serve_reads(Leader&);
     void continue_transfer(Leader&);
+    int64_t late_write_ticks() const { return options_.stalled_write_ticks / 4; }
+    void transfer_if_slow(Leader&);
     bool committed_in_term() const { return log_.term_at(committed_) == state_.term; }
 
     const Options options_;

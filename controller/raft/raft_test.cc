@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "controller/raft/node_options.h"
+
 namespace raft {
 namespace {
 
@@ -259,19 +261,77 @@ TEST_F(RaftTest, ALogThatCannotBeReadHalts) {
     EXPECT_TRUE(absl::IsDataLoss(raft.failure()));
 }
 
-TEST_F(RaftTest, AStalledDiskCostsLeadership) {
-    Options options;
-    options.stalled_write_ticks = 5;
-    auto raft = leader(options);
-    EXPECT_TRUE(raft.propose("a").ok());
-    ASSERT_TRUE(raft.take_write());
-    for (int i = 0; i < 5; ++i) {
-        raft.tick();
-        step(raft, 1, 1, HeartbeatReply{});
+class SlowDiskTest : public RaftTest {
+  protected:
+    /// Returns to whom the leader has tried to hand over meanwhile.
+    std::vector<int32_t> pass(int ticks) {
+        std::vector<int32_t> successors;
+        for (int i = 0; i < ticks; ++i) {
+            raft.tick();
+            for (const int from : {1, 2}) step(raft, from, 1, HeartbeatReply{});
+            for (const auto& m : raft.take_messages())
+                if (std::holds_alternative<TimeoutNow>(m.body)) successors.push_back(m.to.id);
+        }
+        return successors;
     }
-    EXPECT_FALSE(raft.leads());
+    void begin_write() {
+        ASSERT_TRUE(raft.propose("a").ok());
+        ASSERT_TRUE(raft.take_write());
+    }
+    void acknowledge(std::initializer_list<int> followers) {
+        for (const int from : followers)
+            step(raft, from, 1, AppendReply{true, raft.log().last(), {}});
+    }
+
+    Raft raft = leader(node_options());
+};
+
+TEST_F(SlowDiskTest, ALeaderWhoseWriteHangsHandsOverUntilThatWorks) {
+    begin_write();
+    acknowledge({1, 2});
+    EXPECT_THAT(pass(23), IsEmpty());
+    EXPECT_THAT(pass(1), testing::ElementsAre(1));
+    EXPECT_EQ(raft.relieved_by(), member(1));
+    EXPECT_THAT(pass(23), IsEmpty());
+    EXPECT_EQ(raft.relieved_by(), std::nullopt);
+    EXPECT_THAT(pass(1), testing::ElementsAre(1));
+}
+
+TEST_F(SlowDiskTest, SlowWritesAddUp) {
+    begin_write();
+    acknowledge({1, 2});
+    EXPECT_THAT(pass(14), IsEmpty());
+    raft.written();
+    begin_write();
+    acknowledge({1, 2});
+    EXPECT_THAT(pass(10), testing::ElementsAre(1));
+}
+
+TEST_F(SlowDiskTest, ALeaderStaysIfTheOthersAreSlowToo) {
+    for (int round = 0; round < 3; ++round) {
+        begin_write();
+        EXPECT_THAT(pass(20), IsEmpty());
+        acknowledge({1, 2});
+        EXPECT_THAT(pass(20), IsEmpty());
+        raft.written();
+    }
+    EXPECT_TRUE(raft.leads());
+}
+
+TEST_F(SlowDiskTest, ALeaderStaysIfTheOthersCannotCommitWithoutIt) {
+    begin_write();
+    acknowledge({1});
+    EXPECT_THAT(pass(100), IsEmpty());
+    EXPECT_TRUE(raft.leads());
+}
+
+TEST_F(SlowDiskTest, NobodyCampaignsWhileItsWriteHangs) {
+    begin_write();
+    for (int i = 0; i < 24; ++i) raft.tick();
+    ASSERT_FALSE(raft.leads()) << "it hears no majority";
+    raft.take_messages();
     for (int i = 0; i < 40; ++i) raft.tick();
-    EXPECT_EQ(raft.term(), 1);
+    EXPECT_THAT(raft.take_messages(), IsEmpty());
 }
 
 TEST_F(RaftTest, WrongMessagesAreRefusedWithWhatIsWrong) {

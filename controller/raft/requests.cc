@@ -39,6 +39,31 @@ std::optional<Refusal> Raft::transfer(const Member& to) {
     return std::nullopt;
 }
 
+/// The others can commit without this member, but it applies only what it has written itself.
+void Raft::transfer_if_slow(Leader& leader) {
+    if (options_.stalled_write_ticks == 0 || leader.transfer ||
+        leader.disk.late_for(late_write_ticks(), now_) < options_.stalled_write_ticks)
+        return;
+    std::optional<Member> best;
+    for (const auto& [member, progress] : leader.peers)
+        if (configuration().has_voter(member) && heard_recently(leader, member) &&
+            (!best || progress.match > leader.peers.at(*best).match))
+            best = member;
+    if (!best || transfer(*best)) return;
+    leader.transfer->for_slow_disk = true;
+    // Should the transfer fail, proposals are accepted until the disk has been late again.
+    leader.disk = {};
+    if (pending_.durable() >= committed_) return;
+    leader.disk.appended(committed_, now_);
+    leader.disk.peers_reached(committed_, now_);
+}
+
+std::optional<Member> Raft::relieved_by() const {
+    const auto* leader = std::get_if<Leader>(&role_);
+    if (!leader || !leader->transfer || !leader->transfer->for_slow_disk) return std::nullopt;
+    return leader->transfer->to;
+}
+
 /// The member is asked to campaign once its log is complete; it stays so, as nothing is proposed.
 void Raft::continue_transfer(Leader& leader) {
     if (!leader.transfer) return;

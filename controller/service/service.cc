@@ -114,6 +114,9 @@ const raft::Configuration& Service::configuration() const {
     return core_->quorum().raft().configuration();
 }
 const raft::Raft& Service::raft() const { return core_->quorum().raft(); }
+std::optional<base::InstantMs> Service::lagging_write() const {
+    return core_->quorum().lagging_write();
+}
 const metadata::ImagePtr& Service::image() const { return core_->quorum().image(); }
 std::optional<kafka::BalanceStatus> Service::balance() const {
     if (!core_->active()) return std::nullopt;

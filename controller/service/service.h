@@ -156,6 +156,8 @@ class Service {
     const raft::Configuration& configuration() const;
     /// As it stands: terms, votes, and how far its log goes.
     const raft::Raft& raft() const;
+    /// See quorum::Quorum.
+    std::optional<base::InstantMs> lagging_write() const;
     const metadata::ImagePtr& image() const;
     const raft::Member& self() const;
     /// The balancer's status, without its planned moves; nullopt unless this node is active.
