@@ -5,6 +5,7 @@
 
 #include "io/fake_dns.h"
 #include "io/transport/channel.h"
+#include "io/transport/reflection.h"
 #include "io/transport/server.h"
 
 namespace transport {
@@ -17,7 +18,8 @@ TEST(DnsTest, GrpcResolvesTheNameWhileLookupsAreFast) {
 }
 
 TEST(DnsTest, AChannelConnectsToThePreviousAddressWhileLookupsAreSlow) {
-    const auto server = Server::start({.address = "127.0.0.1:0"}, {});
+    Reflection reflection({});
+    const auto server = Server::start({.address = "127.0.0.1:0"}, reflection.services());
     ASSERT_TRUE(server.ok()) << server.status();
     const std::string address = "peer.invalid:" + std::to_string((*server)->port());
     io::FakeDns dns(std::chrono::hours(0));
