@@ -73,6 +73,7 @@ struct ClusterSettings {
     std::chrono::milliseconds heartbeat{500};                 // broker.heartbeat.interval.ms
     std::chrono::milliseconds session{3000};                  // broker.session.timeout.ms
     std::chrono::milliseconds stall{3000};                    // broker.disk.stall.timeout.ms
+    std::chrono::milliseconds slow_threshold{500};            // replica.slow.threshold.ms
     std::string fault_file;                                   // local.faults.file
 };
 

@@ -128,6 +128,12 @@ std::vector<Option> identity() {
               "long, asks the controller to elect other leaders until it has recovered.")
             .at_least(1)
             .own(),
+        int32("replica.slow.threshold.ms", 500,
+              "A sync or a follower's acknowledgement is late if it takes this long, and four "
+              "times as long as on other brokers. A replica that is late for two seconds leaves "
+              "the ISR if enough others remain. 0 turns this off.")
+            .at_least(0)
+            .own(),
         boolean("broker.drained", false,
                 "Whether this broker leads only partitions that have no other in-sync replica; it "
                 "keeps following the others. It can't be set at start, and the next start resets "
@@ -240,7 +246,8 @@ std::vector<Option> network() {
               "core, or fewer under a CPU limit.")
             .between(int64_t{0}, int64_t{1024})
             .in(cluster),
-        int32("num.io.threads", 8, "Threads for blocking work: disk syncs, opening files.")
+        int32("num.io.threads", 8,
+              "Threads for blocking work, for each log directory: disk syncs, opening files.")
             .between(int64_t{1}, int64_t{1024})
             .in(cluster),
         int32("background.threads", 10, "Threads for maintenance.")

@@ -62,8 +62,10 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "test_deposed_leaders.py::test_what_others_have_is_not_past_the_end"},
     {.name = "wait-for-election",
      .id = Difference::wait_for_election,
-     .what = "Metadata and FindCoordinator wait up to half a second rather than name a broker "
-             "whose process is gone",
+     .what =
+         "Metadata and FindCoordinator wait up to half a second rather than name a broker "
+         "whose process is gone. So does a produce for a partition that this broker is about to "
+         "lead",
      .why = "Clients double their backoff with each stale response",
      .test = "broker/replicas/awaited_elections_test.cc::ResponsesWaitUntilTheLostBrokerIsFenced"},
     {.name = "wait-for-coordinator",

@@ -8,13 +8,14 @@ moldau_library(replication
         placement.cc removals.cc scrub.cc scrub_mend.cc set_aside/archive.cc set_aside/copy.cc set_aside/file.cc
         set_aside/files.cc sync_queue.cc unknown_producers.cc
     COLD
-        dir_balancer.cc dir_moves.cc dir_plan.cc partition_move.cc partitions_moves.cc
+        dir_balancer.cc dir_moves.cc dir_plan.cc partition_handover.cc partition_move.cc partitions_moves.cc
     DEPS base io replica storage absl::flat_hash_map absl::random_random absl::strings
         spdlog::spdlog)
 
 moldau_test(replication_test
     SOURCES
         cleaning_test.cc delayed_fetches_test.cc delayed_writes_test.cc log_dir_test.cc partition_peers_test.cc partition_producers_test.cc
+        partition_handover_test.cc
         partition_copy_test.cc partition_set_aside_test.cc partition_test.cc partition_transactions_test.cc partitions_test.cc
         placement_test.cc removals_test.cc scrub_test.cc set_aside/file_test.cc set_aside/files_test.cc
         dir_moves_test.cc dir_plan_test.cc sync_pace_test.cc sync_queue_test.cc unknown_producers_test.cc

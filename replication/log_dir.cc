@@ -124,18 +124,56 @@ base::Status LogDir::health() const {
                     : base::ok();
 }
 
-LogDir::Syncing::Syncing(LogDir& dir) {
-    const base::InstantMs now = std::max<base::InstantMs>(io::monotonic_clock(), 1);
+base::Status LogDir::why_unusable() const {
+    return fenced() ? health() : base::unavailable("log directory " + path_ + " has stalled");
+}
+
+LogDir::Syncing::Syncing(LogDir& dir)
+    : dir_(dir), began_(std::max<base::InstantMs>(io::monotonic_clock(), 1)) {
     for (auto& since : dir.syncs_) {
         base::InstantMs free = 0;
-        if (!since.compare_exchange_strong(free, now, std::memory_order_relaxed)) continue;
+        if (!since.compare_exchange_strong(free, began_, std::memory_order_relaxed)) continue;
         since_ = &since;
         return;
     }
 }
 
 LogDir::Syncing::~Syncing() {
+    const auto ms = static_cast<uint64_t>(std::max<int64_t>(io::monotonic_clock() - began_, 0));
+    dir_.ended_syncs_.fetch_add((ms << kCountBits) + 1, std::memory_order_relaxed);
     if (since_ != nullptr) since_->store(0, std::memory_order_relaxed);
+}
+
+std::optional<base::InstantMs> LogDir::take_mean_sync_ms() {
+    const uint64_t ended = ended_syncs_.exchange(0, std::memory_order_relaxed);
+    const uint64_t count = ended & ((uint64_t{1} << kCountBits) - 1);
+    if (count == 0) return std::nullopt;
+    return static_cast<base::InstantMs>((ended >> kCountBits) / count);
+}
+
+void LogDir::run_sync(base::Function<void()> sync) {
+    if (max_running_syncs_ == 0) return shards_.block(std::move(sync));
+    {
+        const std::lock_guard lock(limit_mutex_);
+        if (running_syncs_ == max_running_syncs_) return queued_syncs_.push_back(std::move(sync));
+        ++running_syncs_;
+    }
+    start_limited(std::move(sync));
+}
+
+void LogDir::start_limited(base::Function<void()> sync) {
+    shards_.block([self = shared_from_this(), sync = std::move(sync)]() mutable {
+        sync();
+        std::unique_lock lock(self->limit_mutex_);
+        if (self->queued_syncs_.empty()) {
+            --self->running_syncs_;
+            return;
+        }
+        auto next = std::move(self->queued_syncs_.front());
+        self->queued_syncs_.pop_front();
+        lock.unlock();
+        self->start_limited(std::move(next));
+    });
 }
 
 std::optional<base::InstantMs> LogDir::oldest_sync() const {

@@ -2,11 +2,14 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
+#include <deque>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "base/function.h"
 #include "base/histogram.h"
 #include "base/status.h"
 #include "base/time.h"
@@ -41,6 +44,20 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     /// It could not be opened at startup: it is fenced, and counts as empty. Before any other use.
     void set_offline() { fenced_ = offline_ = true; }
     bool offline() const { return offline_; }
+
+    /// How its disk compares with those of other brokers, as the broker's health check has found.
+    enum class Speed : uint8_t {
+        normal,
+        slow,     // its replicas leave the ISRs where enough others remain
+        stalled,  // as if fenced, until it recovers
+    };
+    void set_speed(Speed speed) { speed_.store(speed, std::memory_order_relaxed); }
+    Speed speed() const { return speed_.load(std::memory_order_relaxed); }
+    bool usable() const { return !fenced() && speed() != Speed::stalled; }
+    base::Status why_unusable() const;
+
+    /// The mean duration of the syncs that have ended since the last call, if any have.
+    std::optional<base::InstantMs> take_mean_sync_ms();
     /// When the oldest of the syncs began that are out now, on the monotonic clock: a disk that
     /// stalls shows by that. Nothing if none is.
     std::optional<base::InstantMs> oldest_sync() const;
@@ -53,8 +70,15 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
         Syncing& operator=(const Syncing&) = delete;
 
       private:
+        LogDir& dir_;
+        const base::InstantMs began_;
         std::atomic<base::InstantMs>* since_ = nullptr;
     };
+
+    /// Runs one log's own sync on the pool.
+    void run_sync(base::Function<void()>);
+    /// Keeps a disk that hangs from taking the threads of the others. Before any log is opened.
+    void limit_syncs(size_t max_running) { max_running_syncs_ = max_running; }
 
     /// How long syncs of records took, in microseconds, as the partitions of a shard have noted
     /// them there; on that shard.
@@ -98,6 +122,10 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     /// tell.
     static constexpr size_t kMostCounted = 32;
 
+    /// ended_syncs_ counts in its low bits, and sums milliseconds in the others.
+    static constexpr int kCountBits = 24;
+
+    void start_limited(base::Function<void()> sync);
     void look_later(base::InstantMs now);
     void look();
 
@@ -111,7 +139,13 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     std::atomic<bool> synced_ = false;
     std::atomic<bool> cordoned_ = false;
     std::array<std::atomic<base::InstantMs>, kMostCounted> syncs_{};  // began then; 0: free
-    std::vector<base::Histogram> sync_times_;                         // by shard
+    std::atomic<uint64_t> ended_syncs_ = 0;
+    std::atomic<Speed> speed_ = Speed::normal;
+    size_t max_running_syncs_ = 0;  // 0: no limit
+    std::mutex limit_mutex_;        // guards the next two
+    size_t running_syncs_ = 0;
+    std::deque<base::Function<void()>> queued_syncs_;
+    std::vector<base::Histogram> sync_times_;  // by shard
     std::weak_ptr<SyncQueue> queue_;
     std::weak_ptr<SyncQueue> new_logs_queue_;
     std::atomic<int64_t> room_ = 0;  // above the reserve; below 0: that much is missing

@@ -59,6 +59,30 @@ TEST_F(LogDirTest, TellsOfTheOldestSyncThatIsOut) {
     EXPECT_FALSE(dir->oldest_sync());
 }
 
+TEST_F(LogDirTest, AveragesTheSyncsThatHaveEnded) {
+    const auto before = io::monotonic_clock();
+    auto slow = std::make_unique<LogDir::Syncing>(*dir);
+    EXPECT_FALSE(dir->take_mean_sync_ms());
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    slow.reset();
+    std::make_unique<LogDir::Syncing>(*dir).reset();
+    const auto mean = dir->take_mean_sync_ms();
+    EXPECT_GE(mean, 5);
+    EXPECT_LE(mean, (io::monotonic_clock() - before) / 2);
+    EXPECT_FALSE(dir->take_mean_sync_ms());
+}
+
+TEST_F(LogDirTest, SyncsBeyondTheLimitTakeNoThread) {
+    dir->limit_syncs(2);
+    std::vector<int> order;
+    for (int round = 0; round < 2; ++round) {
+        for (int i = 0; i < 4; ++i) dir->run_sync([&order, i] { order.push_back(i); });
+        EXPECT_EQ(shards.blocking(), 2u);
+        shards.settle();
+        EXPECT_EQ(std::exchange(order, {}), (std::vector{0, 1, 2, 3}));
+    }
+}
+
 TEST_F(LogDirTest, TheDiskIsAskedOnceASecondAtMost) {
     for (base::InstantMs now = 1; now < 1000; ++now) dir->take(0, now);
     EXPECT_EQ(shards.blocking(), 0u);

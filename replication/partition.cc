@@ -48,7 +48,11 @@ Partition::Partition(std::unique_ptr<storage::Log> log, io::Shards& shards, io::
 Partition::~Partition() = default;
 
 replica::Options Partition::replica_options(const Options& options) {
-    return {.durable = !options.write_caching, .lag_max_ms = options.lag_max_ms};
+    // The metadata that fences a dead follower has a second to arrive.
+    return {.durable = !options.write_caching,
+            .lag_max_ms = options.lag_max_ms,
+            .slow_ms = options.slow_ms,
+            .isolated_ms = options.session_ms + 1000};
 }
 
 void Partition::assign(const replica::Assignment& to) {
@@ -224,7 +228,8 @@ void Partition::tick() {
 
 /// By what no event tells of: the session may end by the clock, and the directory is shared.
 bool Partition::undisturbed() const {
-    return in_session() && !(dir_ && (dir_->fenced() || dir_->full()));
+    return in_session() && !(dir_ && (dir_->fenced() || dir_->full() ||
+                                      dir_->speed() != LogDir::Speed::normal));
 }
 
 void Partition::log_compacted() {
@@ -255,12 +260,18 @@ bool Partition::roll() {
 /// What it has may be read, or most of it, so it leads on where nobody else can.
 void Partition::look_if_fit() {
     CHECK(shard_.here());
-    if (dir_ && dir_->fenced()) carry_out(replica_.set_fit(false, shard_.now()));
+    if (dir_) {
+        carry_out(replica_.set_fit(dir_->usable(), shard_.now()));
+        // With write.caching no acknowledgement waits for the disk.
+        const bool slow = dir_->speed() != LogDir::Speed::normal && !options_.write_caching;
+        carry_out(replica_.set_slow(slow, shard_.now()));
+    }
     carry_out(replica_.set_damaged(log_->repair().last_damaged().has_value(), shard_.now()));
 }
 
 void Partition::carry_out(const replica::Effects& e) {
     ticks_at_rest_ = 0;
+    if (handover_) continue_handover();
     if (!failure_.ok()) return tell(e);
     Ready ready;
     if (e.role_changed) change_role(e, ready);
@@ -305,6 +316,7 @@ void Partition::tell(const replica::Effects& e) {
         proposals_.report(id_, *e.report);
     }
     for (const BrokerId follower : e.detached) exchange_.detach(id_, follower);
+    if (e.role_changed) release(e.detached);
     for (const auto& out : e.send) {
         if (const auto* reply = std::get_if<replica::AttachReply>(&out.message))
             log_reply(out.to, *reply);
@@ -398,8 +410,9 @@ void Partition::note(const base::Status& status) {
     ready.run();
 }
 
-/// In a fenced directory the next write may well fail, and then not even reading goes on.
-bool Partition::writable() const { return health().ok() && !(dir_ && dir_->fenced()); }
+/// In a fenced directory the next write may well fail, and then not even reading goes on. In a
+/// stalled one it may block the shard.
+bool Partition::writable() const { return health().ok() && (!dir_ || dir_->usable()); }
 
 void Partition::note_maintenance(const base::Status& status) {
     if (dir_ && absl::IsResourceExhausted(status)) dir_->tell_refused(status);
@@ -474,6 +487,7 @@ void Partition::let_go() {
     CHECK(shard_.here());
     alive_.reset();
     flush_timer_.reset();
+    if (const auto handover = std::move(handover_)) shard_.post(std::move(handover->done));
     if (after_sync_) shard_.post(std::exchange(after_sync_, nullptr));
     Ready ready;
     fail_all(ErrorCode::not_leader_or_follower, "the partition is closing", ready);

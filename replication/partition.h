@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/function.h"
 #include "base/ids.h"
@@ -46,6 +47,10 @@ class Partition {
         bool uses_reserve = false;
         /// replica.lag.time.max.ms
         base::InstantMs lag_max_ms = 30'000;
+        /// replica.slow.threshold.ms
+        base::InstantMs slow_ms = 500;
+        /// broker.session.timeout.ms
+        base::InstantMs session_ms = 3000;
     };
     /// Which replica of which partition it is. What it is connected to outlives it.
     struct Identity {
@@ -142,6 +147,10 @@ class Partition {
     // --------------------------------------------------------------------------- the metadata
     /// Follows an image. Whoever loses leadership fails what waits (6).
     void assign(const replica::Assignment&);
+    /// The same, once a planned change of the leader loses no record, or at the deadline: see
+    /// replica::Replica::awaits_handover. No other assignment may come before `done` has run.
+    void assign_after_handover(const replica::Assignment&, base::InstantMs deadline,
+                               base::Function<void()> done);
     /// This process was registered anew, with that epoch.
     void registered(int64_t broker_epoch);
     void answered(uint64_t proposal, replica::Answer);
@@ -165,8 +174,8 @@ class Partition {
     /// `suspect` is called with the offset where a read came upon damage, within that read.
     void on_suspicion(base::Function<void(base::Offset)> suspect) { suspect_ = std::move(suspect); }
     void suspect(base::Offset) const;
-    /// The log knows of damage, or has none any more; or its directory is fenced. Who is so lets
-    /// others lead.
+    /// The log knows of damage, or has none any more; or its directory is fenced or degraded. Who
+    /// is so lets others lead.
     void look_if_fit();
     /// Closes the active segment, so that damage in it can be repaired. False: that failed.
     bool roll();
@@ -314,6 +323,11 @@ class Partition {
     void checkpoint(base::TimestampMs now);
     void let_go();
 
+    // partition_handover.cc
+    void continue_handover();
+    void finish_handover();
+    void release(const std::vector<base::BrokerId>& followers);
+
     // partition_set_aside.cc
     void assign_reversal(const replica::Copy&);
     /// False: there is nothing to copy.
@@ -398,6 +412,13 @@ class Partition {
     base::Offset answered_ = 0;  // with acks=0 or 1, up to here in this epoch
     UnknownProducers unknown_producers_;
     bool has_followed_ = false;  // in this process: clients may come from another leader
+    struct Handover {
+        replica::Assignment next;
+        base::Function<void()> done;
+        std::unique_ptr<io::Timer> timer;
+        bool is_ready = false;
+    };
+    std::unique_ptr<Handover> handover_;  // null: none is in progress
     DelayedFetches fetches_;
     mutable Traffic traffic_;
 

@@ -39,6 +39,8 @@ void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds t
                        AppendDone done, storage::Sequences sequences, bool guards_order) {
     CHECK(shard_.here());
     if (is_copy() && serving()) return done(read_only());
+    // A demoted leader's metadata is as slow as its disk, so a successor may lead already.
+    if (handover_ || (replica_.demoted() && in_session())) return done(not_leading());
     if (const auto refused = refuse(acks, batch.size())) return done(*refused);
     // With acks=1 the earlier ones may have been acknowledged and lost: they would not come again.
     // And where an unknown producer has to begin with 0, the log itself lets nothing overtake that.
@@ -127,7 +129,7 @@ std::optional<Error> Partition::refuse(Acks acks, uint64_t bytes) {
 
 base::Status Partition::take_room(uint64_t bytes) {
     if (!dir_) return base::ok();
-    if (dir_->fenced()) return dir_->health();
+    if (!dir_->usable()) return dir_->why_unusable();
     // The other half remains for the metadata log and the internal topics.
     const uint64_t overdraft = follows_to_free_space() ? dir_->reserve_bytes() / 2 : 0;
     if (options_.uses_reserve || dir_->take(bytes, shard_.now(), overdraft)) return base::ok();

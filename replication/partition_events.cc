@@ -27,6 +27,10 @@ std::string describe_cause(BrokerId id, replica::Cause why, base::InstantMs behi
             return fmt::format("follower {} stopped following, see its log", id.value);
         case Cause::corrupt_log:
             return fmt::format("follower {} has a corrupt segment", id.value);
+        case Cause::slow_disk:
+            return fmt::format("follower {} has a slow disk", id.value);
+        case Cause::slow:
+            return fmt::format("follower {} is much slower than the other replicas", id.value);
         case Cause::restarted:
             return fmt::format("broker {} restarted", id.value);
         case Cause::fenced:
@@ -119,9 +123,12 @@ void Partition::log_reply(BrokerId follower, const replica::AttachReply& reply) 
 }
 
 void Partition::log_proposal(const replica::Proposal& proposal) const {
-    if (!spdlog::should_log(spdlog::level::debug)) return;
     const auto isr = isr_members(proposal);
     const bool resigns = std::ranges::find(isr, replica_.row().leader) == isr.end();
+    if (resigns && replica_.isolated())
+        spdlog::warn("{} resigning: cut off from the followers, which reach the controller",
+                     label());
+    if (!spdlog::should_log(spdlog::level::debug)) return;
     spdlog::debug("{} asking the controller {} ISR {}, high watermark {}, log end {}", label(),
                   resigns ? "for another leader of" : "for", base::broker_list(isr),
                   high_watermark(), log_->end());

@@ -53,7 +53,7 @@ void Partition::start_sync() {
     if (shared) shared->record_unshared_sync(bytes, shard_.now());
     if (const auto first = dir_ ? dir_->new_log_syncs() : nullptr; first && first->accepts(*sync))
         return first->add(shard_, *std::move(sync), std::move(done));
-    shards_.block([sync = *std::move(sync), done = std::move(done), &shard = shard_]() mutable {
+    auto run = [sync = *std::move(sync), done = std::move(done), &shard = shard_]() mutable {
         const auto began = std::chrono::steady_clock::now();
         const auto status = sync.run();
         const auto took = std::chrono::duration_cast<std::chrono::microseconds>(
@@ -61,7 +61,9 @@ void Partition::start_sync() {
         shard.post([sync = std::move(sync), done = std::move(done), status, took] {
             done(sync, status, took);
         });
-    });
+    };
+    if (dir_) dir_->run_sync(std::move(run));
+    else shards_.block(std::move(run));
 }
 
 void Partition::finish_sync(const storage::Sync& sync, const base::Status& status,

@@ -163,10 +163,11 @@ size_t Partitions::choose_log_dir(const TopicPartition& id, std::optional<size_t
     for (size_t i = 0; i < log_dirs_.size(); ++i) {
         const auto free = free_bytes(i);
         candidates.push_back(
-            {.failed = failed(i),
+            {.failed = failed(i) || !shared_[i]->usable(),
              .full = shared_[i]->full() || (free.ok() && *free <= shared_[i]->reserve_bytes()),
              .cordoned = cordoned(i),
              .requested = requested == i,
+             .slow = shared_[i]->speed() == LogDir::Speed::slow,
              .free_bytes = free.value_or(0)});
     }
     return placement_->choose(id, candidates);
@@ -313,6 +314,14 @@ void Partitions::assign(const TopicPartition& id, const replica::Assignment& to)
     const Local& here = local(id);
     if (const auto report = replica::offline_report(to, {self_, here.broker_epoch}))
         here.peers.proposals->report(id, *report);
+}
+
+void Partitions::assign_after_handover(const TopicPartition& id, const replica::Assignment& to,
+                                       base::InstantMs deadline, base::Function<void()> done) {
+    if (const auto found = find(id); found.ok())
+        return (*found)->assign_after_handover(to, deadline, std::move(done));
+    assign(id, to);
+    done();
 }
 
 void Partitions::set_config(const TopicPartition& id, const Settings& settings) {

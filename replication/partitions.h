@@ -92,10 +92,7 @@ class Partitions {
     const base::Histogram& sync_times(size_t log_dir, const io::Shard& shard) const {
         return shared_[log_dir]->sync_times(shard);
     }
-    /// See LogDir::oldest_sync.
-    std::optional<base::InstantMs> oldest_sync(size_t log_dir) const {
-        return shared_[log_dir]->oldest_sync();
-    }
+    LogDir& log_dir(size_t index) { return *shared_[index]; }
     base::BrokerId self() const { return self_; }
     io::Shard& home(const base::TopicPartition&) const;
     /// Of a broker with so many shards.
@@ -153,6 +150,9 @@ class Partitions {
     /// 3 if it is not here, 56 if it is offline.
     kafka::Outcome<Partition*> find(const base::TopicPartition&);
     void assign(const base::TopicPartition&, const replica::Assignment&);
+    /// See Partition.
+    void assign_after_handover(const base::TopicPartition&, const replica::Assignment&,
+                               base::InstantMs deadline, base::Function<void()> done);
     void set_config(const base::TopicPartition&, const Settings&);
     /// What lives on this shard.
     std::vector<Usage> usage(const io::Shard&) const;

@@ -15,7 +15,8 @@ size_t Placement::choose(const base::TopicPartition& id, std::span<const Candida
     erase(id);
     const auto cost = [&](size_t i) {
         const Candidate& c = candidates[i];
-        return std::tuple(c.failed, c.full, c.cordoned, !c.requested, counts_[i], ~c.free_bytes);
+        return std::tuple(c.failed, c.full, c.cordoned, !c.requested, c.slow, counts_[i],
+                          ~c.free_bytes);
     };
     size_t best = 0;
     for (size_t i = 1; i < candidates.size(); ++i)

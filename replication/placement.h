@@ -21,6 +21,7 @@ class Placement {
         bool full = false;
         bool cordoned = false;
         bool requested = false;  // by an operator, for this partition
+        bool slow = false;
         uint64_t free_bytes = 0;
     };
 
@@ -28,7 +29,7 @@ class Placement {
 
     void assign(const base::TopicPartition&, size_t log_dir);
     /// Assigns the requested directory, or else the one with the fewest partitions, as Kafka does;
-    /// but a cordoned, full or failed one only as a last resort. Free space breaks ties. One
+    /// but a slow, cordoned, full or failed one only as a last resort. Free space breaks ties. One
     /// candidate for each log directory.
     size_t choose(const base::TopicPartition&, std::span<const Candidate>);
     void remove(const base::TopicPartition&);

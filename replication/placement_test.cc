@@ -28,6 +28,14 @@ TEST(Placement, AvoidsFullAndFailedDirectories) {
     EXPECT_EQ(placement.choose(placed(3), dirs), 1u);
 }
 
+TEST(Placement, PrefersASlowDirectoryOnlyToACordonedOne) {
+    Placement placement(2);
+    std::array<Placement::Candidate, 2> dirs{{{.slow = true}, {}}};
+    for (int32_t i = 0; i < 2; ++i) EXPECT_EQ(placement.choose(placed(i), dirs), 1u);
+    dirs[1].cordoned = true;
+    EXPECT_EQ(placement.choose(placed(2), dirs), 0u);
+}
+
 TEST(Placement, UsesACordonedDirectoryOnlyIfNoOtherIsUsable) {
     Placement placement(2);
     std::array<Placement::Candidate, 2> dirs{{{.cordoned = true, .requested = true}, {}}};

@@ -104,7 +104,7 @@ OUTSIDE = ("bench", "examples", "tests")
 # Code that knows no clock, disk, network, thread or randomness of its own: events and time come
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
 PURE = [
-    r"base/(backoff|protobuf|throttle)",
+    r"base/(backoff|pace|probation|protobuf|throttle)",
     r"controller/(balancer|decisions)/\w+",
     r"controller/service/(access_events|authorization|denial|events|link_events|refusals)",
     r"controller/raft/\w+",
@@ -116,7 +116,7 @@ PURE = [
     r"replication/replica/\w+",
     r"replication/(dir_plan|unknown_producers)",
     r"broker/audit/(queue|\w*changes|results)",
-    r"broker/(access/refresh_schedule|network/graceful_close|requests/leader_view)",
+    r"broker/(access/refresh_schedule|membership/slow_disk|network/graceful_close|requests/leader_view)",
     r"groups/(any_group|classic/\w+|commits|effects|groups|offsets|parked_offsets|pending_offsets)",
     r"groups/(classic_requests|cluster|consumer/\w+|consumer_records|consumer_requests|journal)",
     r"groups/(assignment/\w+|share/\w+|share_\w+)",

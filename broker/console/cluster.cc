@@ -191,8 +191,11 @@ void add_broker_notes(const Image& image, Problems& out) {
 
 void add_node_problems(const base::Result<NodeProblems>& nodes, Problems& out) {
     if (!nodes.ok())
-        return out.note("The controller has not said whether the nodes' clocks and options agree.",
+        return out.note("The controller has not reported on the nodes' disks, clocks and options.",
                         base::message(nodes.status()), "");
+    for (const auto& one : nodes->degradations)
+        out.warn(fmt::format("Node {} is degraded: {}.", one.node_id, one.message), one.advice(),
+                 "");
     for (const std::string& clock : nodes->clocks)
         out.warn(capitalize(clock) + ".",
                  "Synchronize the clocks. Until then, nothing expires ahead of the cluster's time.",
@@ -205,7 +208,8 @@ base::Result<NodeProblems> read_node_problems(
     const kafka::ListPartitionReassignmentsResponse& response) {
     if (response.error_code != kafka::ErrorCode::none)
         return base::unavailable(error_text(response.error_code, response.error_message));
-    return NodeProblems{response.overview.clock_problems, response.overview.config_warnings};
+    return NodeProblems{response.overview.clock_problems, response.overview.config_warnings,
+                        response.overview.degradations};
 }
 
 Json problems(const Image& image, const Totals& totals, const ControllerContact& contact,
@@ -266,12 +270,20 @@ Json problems(const Image& image, const Totals& totals, const ControllerContact&
     return out.release();
 }
 
-Json broker_row(const Image& image, const metadata::Broker& broker, const BrokerLoad& load) {
+bool is_degraded(const base::Result<NodeProblems>& nodes, BrokerId id) {
+    return nodes.ok() && std::ranges::any_of(nodes->degradations, [id](const auto& one) {
+               return one.node_id == id.value;
+           });
+}
+
+Json broker_row(const Image& image, const metadata::Broker& broker, const BrokerLoad& load,
+                const base::Result<NodeProblems>& nodes) {
     auto listeners = Json::array();
     for (const auto& at : broker.endpoints)
         listeners.push_back(at.listener + "://" + io::host_port(at.host, at.port));
     return {{"broker", broker.id.value},
             {"state", monitor::state_of(image, broker)},
+            {"degraded", is_degraded(nodes, broker.id)},
             {"rack", or_null(broker.rack)},
             {"listeners", std::move(listeners)},
             {"leads", load.leads},
@@ -297,7 +309,7 @@ http::Response overview(const Image& image, const config::Configs& static_config
     auto totals = compute_totals(image, static_configs);
     auto rows = Json::array();
     for (const auto& [id, broker] : image.brokers())
-        rows.push_back(broker_row(image, *broker, totals.loads[id]));
+        rows.push_back(broker_row(image, *broker, totals.loads[id], nodes));
     return json_response(
         {{"cluster", image.cluster_id()},
          {"controller", contact.controller < 0 ? Json() : Json(contact.controller)},

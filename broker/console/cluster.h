@@ -7,6 +7,7 @@
 #include "base/status.h"
 #include "broker/console/json.h"
 #include "broker/console/session.h"
+#include "kafka/messages/degradation.h"
 #include "metadata/image.h"
 
 /// The console's overview of the cluster, based on the metadata.
@@ -25,6 +26,7 @@ struct ControllerContact {
 struct NodeProblems {
     std::vector<std::string> clocks;
     std::vector<std::string> configs;
+    std::vector<kafka::Degradation> degradations;
 };
 
 /// Requests them from the active controller.

@@ -37,6 +37,16 @@ class ConsoleClusterTest : public testing::Test {
     TestCluster cluster;
 };
 
+TEST_F(ConsoleClusterTest, ADegradedNodeIsAProblem) {
+    NodeProblems nodes;
+    nodes.degradations = {{1, kafka::Degradation::slow_disk, "/a", "slow disk under /a"}};
+    const auto json = Json::parse(overview(*cluster.image, {}, {.controller = 0}, nodes).body);
+    ASSERT_EQ(json["problems"].size(), 1U);
+    EXPECT_EQ(json["problems"][0]["what"], "Node 1 is degraded: slow disk under /a.");
+    EXPECT_EQ(json["brokers"][0]["degraded"], false);
+    EXPECT_EQ(json["brokers"][1]["degraded"], true);
+}
+
 TEST_F(ConsoleClusterTest, AHealthyClusterHasNoProblems) {
     const auto json = get_overview();
     EXPECT_EQ(json["problems"], Json::array());

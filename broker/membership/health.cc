@@ -1,7 +1,10 @@
 #include "broker/membership/health.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "absl/strings/str_join.h"
+#include "controller/service/service.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
 
@@ -9,75 +12,180 @@ namespace broker {
 
 namespace {
 
-Stalls::Options options(std::chrono::milliseconds timeout, std::chrono::milliseconds heartbeat) {
-    return {.timeout_ms = timeout.count(), .longest_gap_ms = 2 * heartbeat.count()};
+using base::InstantMs;
+using kafka::Degradation;
+using Speed = replication::LogDir::Speed;
+
+InstantMs max_check_gap_ms(const Settings& settings) {
+    return 2 * settings.cluster.heartbeat.count();
+}
+
+Stalls make_stalls(const Settings& settings) {
+    return Stalls({.timeout_ms = settings.cluster.stall.count(),
+                   .longest_gap_ms = max_check_gap_ms(settings)});
+}
+
+/// How far a stall has come, or that it is over but not yet trusted to be.
+std::string stall_text(const char* what, std::optional<InstantMs> since, const Stalls& stalls,
+                       InstantMs now) {
+    if (!since || !stalls.ongoing()) return "recovering";
+    return fmt::format("{} has taken {} ms", what, now - *since);
+}
+
+Degradation stalled_disk(const std::string& path, const std::string& detail) {
+    return {.cause = Degradation::stalled_disk,
+            .directory = path,
+            .message = fmt::format("disk stalled under {}, {}", path, detail)};
+}
+
+Degradation slow_disk(const std::string& path, const SlowDisk& pace,
+                      std::optional<InstantMs> peer_ms) {
+    std::string detail = "recovering";
+    if (pace.late()) {
+        detail = fmt::format("syncs take {} ms", pace.sync_ms().value_or(0));
+        if (peer_ms) detail += fmt::format(", on other brokers {} ms", *peer_ms);
+    }
+    return {.cause = Degradation::slow_disk,
+            .directory = path,
+            .message = fmt::format("slow disk under {}, {}", path, detail)};
+}
+
+void set_speed(replication::LogDir& dir, Speed speed, base::BrokerId self,
+               const std::vector<Degradation>& degradations) {
+    const Speed before = dir.speed();
+    dir.set_speed(speed);
+    if (speed == Speed::normal && before != speed)
+        spdlog::info("[broker {}] disk under {} has recovered", self.value, dir.path());
+    else if (speed == Speed::slow && before == Speed::normal)
+        spdlog::warn("[broker {}] {}: its replicas leave the ISRs where enough others remain",
+                     self.value, degradations.back().message);
+    else if (speed == Speed::stalled && before != speed)
+        spdlog::error("[broker {}] {}: its replicas neither lead nor follow until it recovers",
+                      self.value, degradations.back().message);
 }
 
 }  // namespace
 
-Health::Health(io::Shards& shards, const replication::Partitions& partitions,
-               std::chrono::milliseconds stall_timeout, std::chrono::milliseconds heartbeat)
-    : shards_(shards),
-      partitions_(partitions),
-      disks_(options(stall_timeout, heartbeat)),
-      loops_(options(stall_timeout, heartbeat)) {
-    for (size_t i = 0; i < shards_.count(); ++i) turns_.push_back(std::make_shared<Turn>());
+Health::Health(const Settings& settings, io::Shards& shards, replication::Partitions& partitions,
+               const controller::Service& service)
+    : settings_(settings),
+      shards_(shards),
+      service_(service),
+      metadata_log_(make_stalls(settings)),
+      loops_(make_stalls(settings)) {
+    const SlowDisk pace({settings.cluster.slow_threshold.count(), max_check_gap_ms(settings)});
+    for (size_t i = 0; i < partitions.log_dirs().size(); ++i)
+        disks_.push_back({partitions.log_dir(i), pace, make_stalls(settings)});
+    for (size_t i = 0; i <= shards_.count(); ++i)
+        probes_.push_back(std::make_shared<std::atomic<InstantMs>>(0));
 }
 
-bool Health::can_write() const {
-    for (size_t i = 0; i < partitions_.log_dirs().size(); ++i)
-        if (!partitions_.fenced(i)) return true;
-    return false;
+Health::Verdict Health::check(std::optional<InstantMs> peer_sync_ms) {
+    const auto now = io::monotonic_clock();
+    degradations_.clear();
+    // A shard that hangs also delays the sync that it has started, so it is named first.
+    std::vector<std::string> problems{check_loops(now)};
+    Verdict out;
+    for (Disk& disk : disks_) {
+        problems.push_back(check_disk(disk, peer_sync_ms, now));
+        // A disk that is known to be slow must not hide the next one.
+        if (!disk.pace.slow()) out.sync_ms = std::max(out.sync_ms, disk.pace.sync_ms());
+    }
+    problems.push_back(check_metadata_log(now));
+    std::erase(problems, "");
+    if (std::ranges::all_of(disks_, [](const Disk& disk) { return disk.dir.fenced(); }))
+        problems = {"all log directories have failed"};
+    else if (std::ranges::none_of(disks_, [](const Disk& disk) { return disk.dir.usable(); }))
+        problems.emplace_back("no log directory is usable");
+    log_fitness(absl::StrJoin(problems, "; "));
+    out.fit = fit_;
+    return out;
 }
 
-std::optional<base::InstantMs> Health::oldest_sync() const {
-    std::optional<base::InstantMs> oldest;
-    for (size_t i = 0; i < partitions_.log_dirs().size(); ++i)
-        if (const auto at = partitions_.oldest_sync(i))
-            oldest = oldest ? std::min(*oldest, *at) : at;
-    return oldest;
+std::string Health::check_disk(Disk& disk, std::optional<InstantMs> peer_ms, InstantMs now) {
+    const auto oldest = disk.dir.oldest_sync();
+    disk.pace.check({disk.dir.take_mean_sync_ms(), oldest}, peer_ms, now);
+    const bool stalled = disk.stalls.look(oldest, now);
+    if (stalled)
+        degradations_.push_back(
+            stalled_disk(disk.dir.path(), stall_text("a sync", oldest, disk.stalls, now)));
+    else if (disk.pace.slow())
+        degradations_.push_back(slow_disk(disk.dir.path(), disk.pace, peer_ms));
+    const bool isolated = stalled && can_isolate(disk);
+    const Speed speed = isolated ? Speed::stalled : disk.pace.slow() ? Speed::slow : Speed::normal;
+    set_speed(disk.dir, speed, settings_.id, degradations_);
+    return stalled && !isolated ? degradations_.back().message : "";
 }
 
-std::optional<base::InstantMs> Health::oldest_turn(base::InstantMs now) {
-    std::optional<base::InstantMs> oldest;
-    for (size_t i = 0; i < turns_.size(); ++i) {
-        const auto& turn = turns_[i];
-        if (const auto asked = turn->asked.load()) {
-            oldest = oldest ? std::min(*oldest, asked) : asked;
+/// Its replicas leave their ISRs however few remain, so the other brokers must be known to be well.
+bool Health::can_isolate(const Disk& disk) const {
+    if (disk.dir.speed() == Speed::stalled) return true;
+    return disk.pace.slow() && disk.dir.path() != settings_.metadata_dir &&
+           std::ranges::any_of(
+               disks_, [&](const Disk& other) { return &other != &disk && other.dir.usable(); });
+}
+
+/// Without its metadata log a broker learns of no election and no change of an ISR.
+std::string Health::check_metadata_log(InstantMs now) {
+    const auto since = service_.lagging_write();
+    if (!metadata_log_.look(since, now)) return "";
+    auto stall = stalled_disk(settings_.metadata_dir,
+                              stall_text("a metadata write", since, metadata_log_, now));
+    std::string message = stall.message;
+    const bool is_listed = std::ranges::any_of(degradations_, [&](const Degradation& other) {
+        return other.cause == stall.cause && other.directory == stall.directory;
+    });
+    if (!is_listed) degradations_.push_back(std::move(stall));
+    return message;
+}
+
+std::string Health::check_loops(InstantMs now) {
+    const auto since = oldest_probe(now);
+    if (!loops_.look(since, now)) return "";
+    degradations_.push_back(
+        {.cause = Degradation::stalled_event_loop,
+         .directory = {},
+         .message = "event loop stalled, " + stall_text("a task", since, loops_, now)});
+    return degradations_.back().message;
+}
+
+/// The pool is probed only beside a stalled disk, which may hold all its threads. At other times a
+/// long queue there is only load.
+std::optional<InstantMs> Health::oldest_probe(InstantMs now) {
+    const bool probes_pool = std::ranges::any_of(
+        disks_, [](const Disk& disk) { return disk.dir.speed() == Speed::stalled; });
+    std::optional<InstantMs> oldest;
+    for (size_t i = 0; i < shards_.count() + (probes_pool ? 1 : 0); ++i) {
+        const Probe& probe = probes_[i];
+        if (const auto since = probe->load()) {
+            oldest = std::min(oldest.value_or(since), since);
             continue;
         }
-        turn->asked = std::max<base::InstantMs>(now, 1);
-        shards_.at(i).post([turn] { turn->asked = 0; });
+        *probe = std::max<InstantMs>(now, 1);
+        auto task = [probe] { *probe = 0; };
+        if (i < shards_.count()) shards_.at(i).post(std::move(task));
+        else shards_.block(std::move(task));
     }
     return oldest;
 }
 
-bool Health::fit() {
-    const auto now = io::monotonic_clock();
-    const bool writes = can_write();
-    const auto sync = oldest_sync(), turn = oldest_turn(now);
-    const bool stalls = disks_.look(sync, now);
-    const bool hangs = loops_.look(turn, now);
-    const bool fit = writes && !stalls && !hangs;
-    if (std::exchange(fit_, fit) == fit) return fit;
-    const int32_t self = partitions_.self().value;
-    if (fit) {
+void Health::log_fitness(const std::string& why_unfit) {
+    if (std::exchange(fit_, why_unfit.empty()) == why_unfit.empty()) return;
+    if (fit_)
         spdlog::info("[broker {}] disks and event loops respond again, asking to be unfenced",
-                     self);
-        return fit;
-    }
-    const auto ms_since = [now](std::optional<base::InstantMs> since) {
-        return now - since.value_or(now);
-    };
-    // A shard that hangs also delays the sync that it has started.
-    const std::string loop = fmt::format("event loop stalled for {} ms", ms_since(turn));
-    const std::string disk = fmt::format("disk stalled, a sync has taken {} ms", ms_since(sync));
-    spdlog::error("[broker {}] {}: asking the controller to elect other leaders", self,
-                  !writes           ? "all log directories have failed"
-                  : stalls && hangs ? loop + ", or " + disk
-                  : stalls          ? disk
-                                    : loop);
-    return fit;
+                     settings_.id.value);
+    else
+        spdlog::error("[broker {}] {}: asking the controller to elect other leaders",
+                      settings_.id.value, why_unfit);
+}
+
+std::vector<Degradation> controller_degradations(const Settings& settings,
+                                                 const controller::Service& service) {
+    const auto now = io::monotonic_clock();
+    const auto took_ms = now - service.lagging_write().value_or(now);
+    if (took_ms < settings.cluster.stall.count()) return {};
+    return {stalled_disk(settings.metadata_dir,
+                         fmt::format("a metadata write has taken {} ms", took_ms))};
 }
 
 }  // namespace broker

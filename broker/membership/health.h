@@ -1,44 +1,76 @@
 #pragma once
 #include <atomic>
-#include <chrono>
 #include <memory>
+#include <optional>
+#include <string>
 #include <vector>
 
+#include "broker/membership/slow_disk.h"
 #include "broker/membership/stalls.h"
+#include "broker/settings.h"
 #include "io/shard.h"
+#include "kafka/messages/degradation.h"
 
-namespace replication {
-class Partitions;
+namespace controller {
+class Service;
 }
+namespace replication {
+class LogDir;
+class Partitions;
+}  // namespace replication
 
 namespace broker {
 
-/// Whether this broker can do a leader's work: its disks take what is synced, and its event loops
-/// turn. If not, others had better lead in its place. Lives on the home shard; what it asks the
+/// Whether this broker can do its share of the work: its disks keep up with those of the others,
+/// and its event loops turn. A degraded log directory costs only its own partitions where that is
+/// possible; otherwise the broker asks to be fenced. Lives on the home shard; what it asks the
 /// other shards may outlive it.
 class Health {
   public:
-    Health(io::Shards&, const replication::Partitions&, std::chrono::milliseconds stall_timeout,
-           std::chrono::milliseconds heartbeat);
+    Health(const Settings&, io::Shards&, replication::Partitions&, const controller::Service&);
 
-    /// With every heartbeat. A log directory that was fenced by a failed sync is so until the next
-    /// start: unfit for good is who has no other.
-    bool fit();
+    struct Verdict {
+        bool fit = true;
+        std::optional<base::InstantMs>
+            sync_ms;  // of the slowest log directory that is not degraded
+    };
+    /// With every heartbeat. `peer_sync_ms`: from the response to the one before. A log directory
+    /// that was fenced by a failed sync is so until the next start: unfit for good is who has no
+    /// other.
+    Verdict check(std::optional<base::InstantMs> peer_sync_ms);
+    /// As of the last check.
+    const std::vector<kafka::Degradation>& degradations() const { return degradations_; }
 
   private:
-    struct Turn {
-        std::atomic<base::InstantMs> asked{0};  // 0: it has turned since
+    struct Disk {
+        replication::LogDir& dir;
+        SlowDisk pace;
+        Stalls stalls;
     };
+    /// When a shard or the pool was given a task that it has not run yet; 0: it has.
+    using Probe = std::shared_ptr<std::atomic<base::InstantMs>>;
 
-    bool can_write() const;
-    std::optional<base::InstantMs> oldest_sync() const;
-    std::optional<base::InstantMs> oldest_turn(base::InstantMs now);
+    /// These return why the broker is unfit; empty if it is not.
+    std::string check_disk(Disk&, std::optional<base::InstantMs> peer_ms, base::InstantMs now);
+    std::string check_metadata_log(base::InstantMs now);
+    std::string check_loops(base::InstantMs now);
 
+    bool can_isolate(const Disk&) const;
+    std::optional<base::InstantMs> oldest_probe(base::InstantMs now);
+    void log_fitness(const std::string& why_unfit);
+
+    const Settings& settings_;
     io::Shards& shards_;
-    const replication::Partitions& partitions_;
-    std::vector<std::shared_ptr<Turn>> turns_;  // by shard
-    Stalls disks_, loops_;
+    const controller::Service& service_;
+    std::vector<Disk> disks_;
+    std::vector<Probe> probes_;  // by shard, and last that of the pool
+    Stalls metadata_log_, loops_;
+    std::vector<kafka::Degradation> degradations_;
     bool fit_ = true;
 };
+
+/// For a node that is no broker: whether a write of its metadata log has stalled.
+std::vector<kafka::Degradation> controller_degradations(const Settings&,
+                                                        const controller::Service&);
 
 }  // namespace broker

@@ -1,5 +1,7 @@
 #include "broker/membership/node_reporter.h"
 
+#include <utility>
+
 #include "config/shared_options.h"
 #include "io/trusted_clock.h"
 
@@ -15,9 +17,10 @@ constexpr int kMaxUncomparedReports = 125;
 }  // namespace
 
 NodeReporter::NodeReporter(io::Shard& home, ControllerLink& link, const Settings& settings,
-                           const base::Uuid& disk)
+                           const base::Uuid& disk, Degradations degradations)
     : home_(home),
       link_(link),
+      degradations_(std::move(degradations)),
       request_{.node_id = settings.id.value, .disk = disk, .is_broker = settings.cluster.broker} {
     for (const auto& [name, value] : config::shared_entries(settings.static_configs))
         request_.options.push_back({name, value});
@@ -31,6 +34,7 @@ void NodeReporter::stop() {
 
 void NodeReporter::send() {
     request_.wall_clock_ms = io::wall_clock();
+    request_.degradations = degradations_();
     link_.ask(request_, kNodeReportInterval, home_,
               [this](const Response& response) { receive(response); });
 }

@@ -1,17 +1,22 @@
 #pragma once
 #include <memory>
+#include <vector>
 
+#include "base/function.h"
 #include "broker/membership/controller_link.h"
 #include "broker/settings.h"
 #include "kafka/messages/report_node.h"
 
 namespace broker {
 
-/// Periodically reports this node's clock and shared options to the controller, and passes the
-/// cluster's time to io::trusted_clock. Lives on the home shard, until the link has stopped.
+/// Periodically reports this node's clock, health and shared options to the controller, and passes
+/// the cluster's time to io::trusted_clock. Lives on the home shard, until the link has stopped.
 class NodeReporter {
   public:
-    NodeReporter(io::Shard& home, ControllerLink&, const Settings&, const base::Uuid& disk);
+    using Degradations = base::Function<std::vector<kafka::Degradation>()>;
+
+    NodeReporter(io::Shard& home, ControllerLink&, const Settings&, const base::Uuid& disk,
+                 Degradations);
 
     /// Whether a controller has the report and has compared the clock, as far as it can.
     bool has_reported() const { return has_reported_; }
@@ -25,6 +30,7 @@ class NodeReporter {
 
     io::Shard& home_;
     ControllerLink& link_;
+    Degradations degradations_;
     kafka::ReportNodeRequest request_;
     std::unique_ptr<io::Timer> timer_;
     int uncompared_reports_ = 0;

@@ -154,7 +154,10 @@ void Registration::beat() {
     request.broker_id = request_.broker_id;
     request.broker_epoch = epoch_;
     request.current_metadata_offset = session_.known();
-    fit_at_last_ = !fit_ || fit_();
+    const auto health = health_ ? health_->check(peer_sync_ms_) : Health::Verdict{};
+    fit_at_last_ = health.fit;
+    request.sync_ms =
+        static_cast<int32_t>(std::min<int64_t>(health.sync_ms.value_or(-1), INT32_MAX));
     request.want_fence = !serves_ || !fit_at_last_;
     request.want_shut_down = withdraws_;
     sent_at_ = io::monotonic_clock();
@@ -217,6 +220,8 @@ void Registration::beaten(
     asking_ = false;
     if (stopped_) return;
     unanswered_ = out ? 0 : unanswered_ + 1;
+    peer_sync_ms_.reset();
+    if (out && out->response.peer_sync_ms >= 0) peer_sync_ms_ = out->response.peer_sync_ms;
     if (out) renew_session(out->index, out->response.is_fenced);
     // The controllers may be stopping too.
     if (withdraws_ && unanswered_ >= kMostUnanswered)

@@ -2,11 +2,13 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/function.h"
 #include "base/status.h"
 #include "broker/membership/controller_link.h"
+#include "broker/membership/health.h"
 #include "broker/membership/session.h"
 #include "metadata/image.h"
 
@@ -39,9 +41,8 @@ class Registration {
     void on_session_end(base::Function<void(base::InstantMs)> told) {
         told_session_end_ = std::move(told);
     }
-    /// Asked before each heartbeat, on the home shard: whether this broker can do its work. While
-    /// it can't, it asks that others lead.
-    void ask_if_fit(base::Function<bool()> fit) { fit_ = std::move(fit); }
+    /// Checked before each heartbeat. While this broker is unfit, it asks that others lead.
+    void set_health(Health& health) { health_ = &health; }
     /// Logs that the controller has fenced this broker, or unfenced it, as the metadata shows.
     void log_fencing(bool is_fenced) const;
     /// How far this broker has brought the metadata into effect. `awaited`: somebody waits for the
@@ -81,7 +82,8 @@ class Registration {
     const std::chrono::milliseconds heartbeat_;
     kafka::BrokerRegistrationRequest request_;
     base::Function<void(int64_t)> told_epoch_;
-    base::Function<bool()> fit_;
+    Health* health_ = nullptr;
+    std::optional<base::InstantMs> peer_sync_ms_;  // by the response to the last heartbeat
     Session session_{0};
     bool in_session_ = true;  // as was told
     base::Function<void(bool)> told_session_;

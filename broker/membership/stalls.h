@@ -1,6 +1,7 @@
 #pragma once
 #include <optional>
 
+#include "base/probation.h"
 #include "base/time.h"
 
 namespace broker {
@@ -20,23 +21,20 @@ class Stalls {
         base::InstantMs longest_calm_ms = 60'000;
     };
 
-    explicit Stalls(Options options) : options_(options), calm_needed_(options.timeout_ms) {}
+    explicit Stalls(Options options) : options_(options) {}
 
     /// `since`: when the oldest of what is waited for began; nothing: nothing is.
     bool look(std::optional<base::InstantMs> since, base::InstantMs now);
+    /// Whether the wait is still too long, as opposed to being over only recently.
+    bool ongoing() const { return probation_.running() && waited_ >= options_.timeout_ms / 2; }
 
   private:
-    void begin();
-
     const Options options_;
     base::InstantMs last_look_ = 0;
     base::InstantMs looked_ = 0;  // time that counts
     std::optional<base::InstantMs> since_;
     base::InstantMs waited_ = 0;
-    bool stalled_ = false;
-    base::InstantMs calm_ = 0;  // time since the stall's end
-    base::InstantMs calm_needed_;
-    std::optional<base::InstantMs> over_at_;  // the last stall; of looked_
+    base::Probation probation_;  // by looked_
 };
 
 }  // namespace broker

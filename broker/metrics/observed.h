@@ -15,6 +15,7 @@
 #include "broker/metrics/registry_figures.h"
 #include "broker/settings.h"
 #include "io/process.h"
+#include "kafka/messages/degradation.h"
 #include "metadata/image.h"
 #include "metadata/partition_state.h"
 #include "replication/cleaning_options.h"
@@ -59,6 +60,7 @@ struct Observed {
     std::optional<QuorumFigures> quorum;
     DisksFigures disks;
     size_t failed_dirs = 0;
+    std::vector<kafka::Degradation> degradations;
     replication::CleaningStats cleaning;
     replication::set_aside::Stats set_aside;
     std::map<std::string, base::Histogram> failovers_ms;  // by reason

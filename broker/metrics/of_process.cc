@@ -1,4 +1,8 @@
 // The process itself.
+#include <map>
+#include <string>
+#include <utility>
+
 #include "broker/metrics/table.h"
 #include "io/descriptors.h"
 
@@ -13,6 +17,18 @@ double longest_turn_seconds(const Scrape& s, std::chrono::nanoseconds io::TurnTi
     std::chrono::nanoseconds longest{0};
     for (const auto& shard : s.shards) longest = std::max(longest, shard->longest_turn.*clock);
     return std::chrono::duration<double>(longest).count();
+}
+
+void add_degradations(const Scrape& s, Samples& to) {
+    using kafka::Degradation;
+    std::map<std::pair<std::string, std::string>, int> values{
+        {{Degradation::stalled_event_loop, ""}, 0},
+        {{Degradation::stalled_disk, s.settings->metadata_dir}, 0}};
+    for (const std::string& dir : s.settings->log_dirs)
+        for (const char* cause : {Degradation::slow_disk, Degradation::stalled_disk})
+            values[{cause, dir}] = 0;
+    for (const auto& one : s.degradations) values[{one.cause, one.directory}] = 1;
+    for (const auto& [labels, value] : values) to.add(value, {labels.first, labels.second});
 }
 
 }  // namespace
@@ -36,6 +52,13 @@ Section of_process() {
                  [](const Scrape& s, Samples& to) {
                      for (const char* state : states) to.add(s.state == state ? 1 : 0, {state});
                  }},
+                {"moldau_node_degraded",
+                 Kind::gauge,
+                 "",
+                 {"cause", "log_dir"},
+                 "1 while this node is degraded, otherwise 0. Causes: slow_disk (much slower than "
+                 "those of other brokers), stalled_disk, stalled_event_loop.",
+                 add_degradations},
                 {"moldau_longest_turn_seconds",
                  Kind::gauge,
                  "seconds",

@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "broker/metrics/changes.h"
@@ -28,6 +29,7 @@ class Monitor::Core {
     void take(const metadata::ImagePtr&, const metadata::Delta&, base::InstantMs now);
     void take(const quorum::Standing&);
     void set_in_session(bool in_session);
+    void set_degradations(std::vector<kafka::Degradation> all) { degradations_ = std::move(all); }
     void failed_over(const controller::Failover&);
     void open_console(base::Function<std::unique_ptr<ConsoleHandler>(io::Shards&)>& make);
     void close_console();
@@ -72,6 +74,7 @@ class Monitor::Core {
     metadata::ImagePtr image_ = metadata::Image::empty();
     quorum::Standing standing_;
     bool in_session_ = true;
+    std::vector<kafka::Degradation> degradations_;
     const Services* services_ = nullptr;   // null: not there yet, or any more
     std::shared_ptr<audit::Trail> audit_;  // null: not there yet, or off
     std::vector<Turns::Thread> loops_;

@@ -117,6 +117,10 @@ void Monitor::set_in_session(bool in_session) {
     post([in_session](Core& core) { core.set_in_session(in_session); });
 }
 
+void Monitor::set_degradations(std::vector<kafka::Degradation> all) {
+    post([all = std::move(all)](Core& core) mutable { core.set_degradations(std::move(all)); });
+}
+
 void Monitor::failed_over(const controller::Failover& one) {
     post([one](Core& core) { core.failed_over(one); });
 }
@@ -228,7 +232,8 @@ probes::Node Monitor::Core::node() const {
             .broker = settings_.cluster.broker,
             .hears_controller = settings_.cluster.broker ? in_session_ : active_controller() >= 0,
             .image = *image_,
-            .self = settings_.id};
+            .self = settings_.id,
+            .degradations = degradations_};
 }
 
 }  // namespace broker

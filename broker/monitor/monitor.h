@@ -46,6 +46,7 @@ class Monitor {
     void standing_changed(const quorum::Standing&);
     /// See Registration::on_session.
     void set_in_session(bool);
+    void set_degradations(std::vector<kafka::Degradation>);
     void failed_over(const controller::Failover&);
     /// Serves the console, which is made on the monitor's shard, the only one of these.
     void open_console(base::Function<std::unique_ptr<ConsoleHandler>(io::Shards&)> make);

@@ -103,7 +103,11 @@ Verdict Readiness::look(const Node& node, base::InstantMs now) {
     if (node.stage != Stage::serving) return out;
     out.checks.push_back(
         {"controller", node.hears_controller ? "" : "no active controller responds"});
-    if (!node.broker) return out;
+    // A degraded broker stays ready for as long as it is not fenced: it still serves clients.
+    if (!node.broker) {
+        for (const auto& one : node.degradations) out.checks.push_back({"disk", one.message});
+        return out;
+    }
     const auto* self = node.image.broker(node.self);
     const bool in_service = self != nullptr && !self->fenced;
     out.checks.push_back({"service", in_service ? "" : "fenced by the controller"});

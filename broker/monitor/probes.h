@@ -2,12 +2,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/ids.h"
 #include "base/time.h"
+#include "kafka/messages/degradation.h"
 #include "metadata/image.h"
 
 /// What the probes of a node answer. Pure: told the time, and what the node knows.
@@ -83,6 +85,7 @@ struct Node {
     bool hears_controller = true;
     const metadata::Image& image;
     base::BrokerId self;
+    std::span<const kafka::Degradation> degradations = {};
 };
 
 /// Whether clients had better be sent here, and whoever takes nodes down one by one may go on to

@@ -165,6 +165,16 @@ TEST_F(ProbesTest, AMereControllerIsReadyOnceItHearsWhoLeads) {
     EXPECT_EQ(readiness.look(controller, now).text(true), "stage: ok\ncontroller: ok\n");
 }
 
+TEST_F(ProbesTest, ADegradedDiskFailsTheReadinessOfAControllerButNotOfABroker) {
+    join();
+    const std::vector<kafka::Degradation> found{{.message = "disk stalled under /a"}};
+    Node degraded = node();
+    degraded.degradations = found;
+    EXPECT_TRUE(readiness.look(degraded, now).ok());
+    degraded.broker = false;
+    EXPECT_EQ(readiness.look(degraded, now).text(false), "disk: disk stalled under /a\n");
+}
+
 TEST_F(ProbesTest, IsNotReadyWhileOnlyItsOfflineLogCouldLead) {
     add({.replicas = {b1, b2}, .isr = {b2}, .leader = b2, .offline_replicas = {b1}});
     add({.replicas = {b1, b2}, .elr = {b2}});

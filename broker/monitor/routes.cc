@@ -163,6 +163,7 @@ metrics::Observed Monitor::Core::observed(const Metrics::Answers& answers) {
     out.changes = &changes_;
     out.now = io::monotonic_clock();
     out.state = probes::state_of(node());
+    out.degradations = degradations_;
     out.active = standing_.active;
     out.image = image_;
     out.failovers_ms = failovers_ms_;

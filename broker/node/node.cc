@@ -142,11 +142,15 @@ base::Status Node::Parts::open_broker() {
     size_t count = settings.shards;
     if (count == 0) count = io::usable_cores();
     // Each log directory may keep two busy for long: see SyncQueue::write_back_soon and Removals.
-    shards = io::Shards::start(count, settings.blocking_threads + 2 * settings.log_dirs.size());
+    const size_t dirs = settings.log_dirs.size();
+    shards = io::Shards::start(count, (settings.blocking_threads + 2) * dirs);
     locals = make_locals(*shards, settings);
     partitions = std::make_unique<replication::Partitions>(
         *shards, *disk, *store, settings.id, settings.log_dirs, settings.storage_reserve_bytes,
         directories->offline());
+    if (dirs > 1)
+        for (size_t i = 0; i < dirs; ++i)
+            partitions->log_dir(i).limit_syncs(settings.blocking_threads);
     partitions->sync_by(
         settings.sync_method,
         [this](const std::string& log_dir) { return directories->set_journaled(log_dir, true); },
@@ -159,9 +163,8 @@ base::Status Node::Parts::open_broker() {
                                            *transactions, share_state->coordinators(), locals);
     io::run_on(home(), [this] { elections_ = &follower->elections(); });
     registration->on_epoch([this](int64_t epoch) { follower->registered(epoch); });
-    health = std::make_unique<Health>(*shards, *partitions, settings.cluster.stall,
-                                      settings.cluster.heartbeat);
-    registration->ask_if_fit([this] { return health->fit(); });
+    health = std::make_unique<Health>(settings, *shards, *partitions, member->service());
+    registration->set_health(*health);
     const bool isolates = settings.differences.applies(config::Difference::isolated_leader);
     registration->on_session(settings.cluster.session, [this, isolates](bool in_session) {
         if (isolates) partitions->set_in_session(in_session);

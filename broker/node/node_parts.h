@@ -153,6 +153,8 @@ class Node::Parts {
     base::Status catch_up_to(int64_t index, const char* what);
     base::Result<int64_t> enter_service();
     base::Status stop_broker();
+    /// On the home shard, once this node is open.
+    std::vector<kafka::Degradation> degradations() const;
     io::Shard& home() { return member->home(); }
     /// Waits for `ready`, which is asked on the home shard; tells what for. kCancelled.
     base::Status wait_until(const char* what, const std::function<bool()>& ready);

@@ -107,11 +107,19 @@ base::Status Node::Parts::keep_orphans(int64_t broker_epoch) {
     return io::run_on(home(), [&] { return recovery.finish_rejoin(); });
 }
 
+std::vector<kafka::Degradation> Node::Parts::degradations() const {
+    return health ? health->degradations() : controller_degradations(settings, member->service());
+}
+
 /// Takes this broker's place in the cluster: registered, logs recovered, then in service.
 base::Status Node::Parts::join() {
     io::run_on(home(), [this] {
-        node_reporter = std::make_unique<NodeReporter>(home(), *link, settings,
-                                                       member->service().self().incarnation);
+        node_reporter = std::make_unique<NodeReporter>(
+            home(), *link, settings, member->service().self().incarnation, [this] {
+                auto found = degradations();
+                monitor->set_degradations(found);
+                return found;
+            });
     });
     if (!settings.cluster.broker) return base::ok();
     ASSIGN_OR_RETURN(const int64_t epoch, register_broker());

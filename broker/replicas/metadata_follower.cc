@@ -21,6 +21,8 @@ namespace broker {
 namespace {
 
 constexpr std::chrono::seconds kOpenAgainAfter{2};
+/// From an image's arrival, so that those which queue up behind a broker that hangs share it.
+constexpr base::InstantMs kHandoverTimeoutMs = 1000;
 
 /// Calls `all_done` on `home` after `count` arrivals, which come from any shard.
 class Barrier {
@@ -70,7 +72,7 @@ void MetadataFollower::take(metadata::ImagePtr image,
     if (stopping_) return;
     for (auto& local : locals_)
         local->shard.post([&to = *local, image] { to.update_newest(image); });
-    changes_.push_back({std::move(image), std::move(delta)});
+    changes_.push_back({std::move(image), std::move(delta), home_.now() + kHandoverTimeoutMs});
     if (!busy_) next();
 }
 
@@ -157,25 +159,32 @@ bool MetadataFollower::knows_this_process(const metadata::Image& image) const {
 }
 
 void MetadataFollower::reassign_all() {
-    if (image_) reassign(*image_, {here_.begin(), here_.end()});
+    if (image_) reassign(*image_, {here_.begin(), here_.end()}, home_.now(), [] {});
 }
 
 /// Tells open partitions what the image says of them: with one post a shard, as they may be many.
+/// `done` runs once all have applied it, which may wait for handovers.
 void MetadataFollower::reassign(const metadata::Image& image,
-                                const std::vector<base::TopicPartition>& ids) {
+                                const std::set<base::TopicPartition>& ids,
+                                base::InstantMs handover_deadline, base::Function<void()> done) {
     using Told = std::vector<std::pair<base::TopicPartition, replica::Assignment>>;
     const config::ConfigView configs(image, settings_.id, settings_.static_configs);
     std::map<io::Shard*, Told> by_shard;
+    size_t count = 0;
     for (const auto& id : ids) {
         const auto topic = image.topic(id.topic);
         const auto* p = topic ? topic->partition(id.index) : nullptr;
         if (p == nullptr) continue;
         by_shard[&partitions_.home(id)].emplace_back(
             id, assignment(image, configs, *topic, *p, settings_.id));
+        ++count;
     }
+    const auto all = std::make_shared<Barrier>(home_, count, std::move(done));
     for (auto& [shard, told] : by_shard)
-        shard->post([this, told = std::move(told)] {
-            for (const auto& [id, to] : told) partitions_.assign(id, to);
+        shard->post([this, all, handover_deadline, told = std::move(told)] {
+            for (const auto& [id, to] : told)
+                partitions_.assign_after_handover(id, to, handover_deadline,
+                                                  [all] { all->arrive(); });
         });
 }
 
@@ -201,12 +210,12 @@ void MetadataFollower::open_partitions() {
         replication::Partitions::Settings settings;
     };
     std::vector<ToOpen> open;
-    std::vector<base::TopicPartition> changed;
+    std::set<base::TopicPartition> changed;
     const Concerns others(*change.image, *change.delta, settings_.id);
     if (others.any())
         for (const auto& id : here_)
             if (const auto* p = change.image->partition(id); p && others.concerns(id, *p))
-                changed.push_back(id);
+                changed.insert(id);
     for (const auto& [id, topic_change] : change.delta->topics()) {
         const auto topic = change.image->topic(id);
         for (const auto index : topic_change.partitions) {
@@ -215,11 +224,12 @@ void MetadataFollower::open_partitions() {
             if (here(p) && here_.insert(tp).second)
                 open.push_back({tp, assignment(*change.image, configs, *topic, p, settings_.id),
                                 partition_settings(configs, *topic)});
-            else if (here_.contains(tp)) changed.push_back(tp);
+            else if (here_.contains(tp)) changed.insert(tp);
         }
     }
-    reassign(*change.image, changed);
-    auto all = std::make_shared<Barrier>(home_, open.size() + locals_.size(), [this] { show(); });
+    const size_t steps = open.size() + locals_.size() + 1;
+    auto all = std::make_shared<Barrier>(home_, steps, [this] { show(); });
+    reassign(*change.image, changed, change.handover_deadline, [all] { all->arrive(); });
     for (auto& local : locals_)
         local->shard.post([&to = *local, all, image = change.image] {
             to.update_newest(image);

@@ -87,6 +87,7 @@ class MetadataFollower {
     struct Change {
         metadata::ImagePtr image;
         std::shared_ptr<const metadata::Delta> delta;
+        base::InstantMs handover_deadline = 0;
     };
 
     struct Waiting {
@@ -103,7 +104,8 @@ class MetadataFollower {
     bool here(const metadata::Partition&) const;
     /// Whether the image is of the time since this process was registered.
     bool knows_this_process(const metadata::Image&) const;
-    void reassign(const metadata::Image&, const std::vector<base::TopicPartition>&);
+    void reassign(const metadata::Image&, const std::set<base::TopicPartition>&,
+                  base::InstantMs handover_deadline, base::Function<void()> done);
     void reassign_all();
     /// Whether a partition that comes back is still being deleted.
     bool must_wait(const Change&) const;

@@ -67,7 +67,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         const bool is_unknown_topic = (found.error == ErrorCode::unknown_topic_or_partition ||
                                        found.error == ErrorCode::unknown_topic_id) &&
                                       request.partition >= 0 && local_.image->brokers().size() > 1;
-        if (is_unknown_topic && request.waits_for_topic && local_.topic_waits.may_wait(waits_since))
+        const bool waits = is_unknown_topic ? request.waits_for_topic : is_about_to_lead(found);
+        if (waits && local_.topic_waits.may_wait(waits_since))
             return local_.topic_waits.wait(
                 waits_since, [self = shared_from_this(), request = AppendRequest(request),
                               name = std::string(request.topic.name)](auto since) mutable {
@@ -97,6 +98,15 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     }
 
   private:
+    /// The previous leader sends its clients here while it is still handing over.
+    bool is_about_to_lead(const Resolved& found) const {
+        if (found.error != ErrorCode::not_leader_or_follower ||
+            !services_.settings.differences.applies(config::Difference::wait_for_election))
+            return false;
+        const auto* partition = local_.newest->partition(found.id);
+        return partition != nullptr && partition->leader == services_.settings.id;
+    }
+
     void validate(const AppendRequest& request, const metadata::Topic& topic) {
         const auto& topic_rules = local_.topic_rules.of(
             {*local_.image, services_.settings.id, services_.settings.static_configs}, topic);

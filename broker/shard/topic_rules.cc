@@ -96,6 +96,8 @@ replication::Partitions::Settings partition_settings(const config::ConfigView& c
     out.options.uses_reserve = metadata::topic_policy(topic).uses_disk_reserve;
     out.options.write_caching = configs.topic_bool(topic.name, "write.caching");
     out.options.lag_max_ms = configs.broker_int("replica.lag.time.max.ms");
+    out.options.slow_ms = configs.broker_int("replica.slow.threshold.ms");
+    out.options.session_ms = configs.broker_int("broker.session.timeout.ms");
     return out;
 }
 

@@ -12,7 +12,8 @@ namespace broker {
 /// Holds appends to topics that this broker does not know yet. A client may learn of a new topic
 /// from another broker and arrive before the metadata does; if rejected, it would back off and
 /// refresh its metadata. So appends wait briefly for the next image, in order, because batches
-/// carry sequence numbers. Used only on its shard's thread.
+/// carry sequence numbers. So do appends to a partition that this broker is about to lead. Used
+/// only on its shard's thread.
 class TopicWaits {
   public:
     explicit TopicWaits(io::Shard& shard) : shard_(shard) {}

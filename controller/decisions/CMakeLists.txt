@@ -3,7 +3,7 @@ moldau_library(decisions
         acls.cc client_quotas.cc configs.cc controller.cc elections.cc elections_request.cc features.cc
         link_deletions.cc liveness.cc log_reports.cc mutation_quotas.cc names.cc partitions.cc placement.cc
         reassignments.cc rebalance.cc registry_topic.cc scram_users.cc security.cc tokens.cc topics.cc
-        clocks.cc
+        clocks.cc node_health.cc
         deleted_topics.cc recovery.cc
     # election_mutants_test links mutated copies instead.
     APART brokers.cc log_election.cc shared_defaults.cc
@@ -20,7 +20,7 @@ moldau_test(controller_test
         links_test.cc
         log_election_test.cc log_reports_test.cc mutation_quotas_test.cc partitions_test.cc placement_test.cc
         reassignments_test.cc rebalance_test.cc registry_topic_test.cc security_test.cc tokens_test.cc topics_test.cc
-        clocks_test.cc shared_defaults_test.cc
+        clocks_test.cc node_health_test.cc shared_defaults_test.cc
         deleted_topics_test.cc recovery_test.cc
     DEPS decisions link_decisions)
 

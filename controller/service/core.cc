@@ -77,6 +77,7 @@ Service::Core::Core(io::Shards& shards, io::Shard& home, quorum::LogStore::Opene
       cluster_id_(opened.log->cluster_id()),
       raft_cluster_(number_of(cluster_id_)),
       sessions_({.session_ms = options_.session_ms}),
+      node_health_(options_.session_ms / 2),
       voters_(options_.founders),
       published_(opened.image) {
     if (!options_.draw)

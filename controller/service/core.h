@@ -11,6 +11,7 @@
 #include "controller/decisions/link_progress.h"
 #include "controller/decisions/liveness.h"
 #include "controller/decisions/mutation_quotas.h"
+#include "controller/decisions/node_health.h"
 #include "controller/service/balancing.h"
 #include "controller/service/events.h"
 #include "controller/service/service.h"
@@ -64,6 +65,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     }
     Sessions& sessions() { return sessions_; }
     Clocks& clocks() { return clocks_; }
+    NodeHealth& node_health() { return node_health_; }
     /// Of partitions that the client creates and deletes, while active; null: it has none.
     rights::Mutations* mutation_quota(const Requester& client) {
         return mutation_quotas_.of(*head_->quotas(), client, options_.now());
@@ -141,6 +143,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     std::shared_ptr<quorum::Quorum> quorum_;
     Sessions sessions_;
     Clocks clocks_;
+    NodeHealth node_health_;
     MutationQuotas mutation_quotas_;
     Voters voters_;
     LinkProgress link_progress_;

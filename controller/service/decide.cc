@@ -298,6 +298,8 @@ Decided<kafka::BrokerHeartbeatResponse> decide(Service::Core& core,
         spdlog::debug("broker {} asked to be fenced, but no other in-sync replica could lead",
                       broker.id.value);
     core.sessions().heard(broker, request.current_metadata_offset, core.now());
+    core.node_health().report_sync_time(broker.id, request.sync_ms, core.now());
+    out.response.peer_sync_ms = core.node_health().peer_sync_ms(broker.id, core.now()).value_or(-1);
     if (!out.records.empty())
         out.cause = request.want_shut_down ? "controlled shutdown"
                     : request.want_fence ? "requested by the broker, its disk or event loop stalls"

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "kafka/messages/degradation.h"
 #include "kafka/wire.h"
 
 namespace kafka {
@@ -45,12 +46,14 @@ struct Overview {
     std::vector<Topic> topics;
     std::vector<std::string> config_warnings;
     std::vector<std::string> clock_problems;
+    std::vector<Degradation> degradations;  // by node
 
     static void fields(auto& m, auto& f) {
         f("present", m.present);
         f("topics", m.topics);
         f("config_warnings", m.config_warnings);
         f("clock_problems", m.clock_problems);
+        f("degradations", m.degradations);
     }
     bool operator==(const Overview&) const = default;
 };

@@ -3,12 +3,13 @@
 #include <string>
 #include <vector>
 
+#include "kafka/messages/degradation.h"
 #include "kafka/wire.h"
 
 namespace kafka {
 
-/// Reports a node's clock and its static values of the shared options to the controller. Specific
-/// to Moldau: only nodes send it.
+/// Reports a node's clock, its health and its static values of the shared options to the
+/// controller. Specific to Moldau: only nodes send it.
 struct ReportNodeRequest {
     static constexpr Api api = api_of(ApiKey::report_node);
 
@@ -28,6 +29,7 @@ struct ReportNodeRequest {
     bool is_broker = true;
     int64_t wall_clock_ms = 0;
     std::vector<Option> options;
+    std::vector<Degradation> degradations;
 
     static void fields(auto& m, auto& f) {
         f("node_id", m.node_id);
@@ -35,6 +37,7 @@ struct ReportNodeRequest {
         f("is_broker", m.is_broker);
         f("wall_clock_ms", m.wall_clock_ms);
         f("options", m.options);
+        f("degradations", m.degradations);
     }
     bool operator==(const ReportNodeRequest&) const = default;
 };

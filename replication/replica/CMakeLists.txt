@@ -1,7 +1,7 @@
 moldau_library(replica
-    SOURCES follower.cc in_sync.cc leader.cc replica.cc report.cc
+    SOURCES follower.cc handover.cc in_sync.cc leader.cc pace.cc replica.cc report.cc
     DEPS base)
 
 moldau_test(replica_test
-    SOURCES replica_test.cc report_test.cc returning_replica_test.cc unhealthy_replica_test.cc
+    SOURCES pace_test.cc replica_test.cc report_test.cc returning_replica_test.cc unhealthy_replica_test.cc
     DEPS replica)

@@ -26,7 +26,8 @@ Attach Replica::attach_in(uint64_t session) const {
             .damaged = damaged_,
             .start = log_.start(),
             .compacted = log_.compacted(),
-            .purged = log_.purged()};
+            .purged = log_.purged(),
+            .slow_disk = slow_};
 }
 
 /// Tells the leader that it has one follower less.
@@ -39,11 +40,13 @@ void Replica::leave(Effects& e) {
 Effects Replica::attach_answered(const AttachReply& reply, InstantMs now) {
     Effects e;
     auto* follower = std::get_if<Follower>(&role_);
+    if (follower != nullptr && reply.epoch > row_.epoch) follower->released = true;
     if (follower == nullptr || follower->state != Follower::asking ||
         reply.session != follower->session || reply.epoch != row_.epoch)
         return e;
     if (const auto* accepted = std::get_if<Accepted>(&reply.outcome)) {
         follower->state = Follower::following;
+        follower->lost = false;
         follower->told_held = follower->told_synced = follower->told_start = -1;
         start_at(accepted->start, e);
         follower->reported = accepted->high_watermark;
@@ -156,7 +159,9 @@ void Replica::keep_up(Follower& follower, Effects& e) {
 Effects Replica::leader_lost(InstantMs now) {
     Effects e;
     auto* follower = std::get_if<Follower>(&role_);
-    if (follower != nullptr && follower->state != Follower::cutting) ask(*follower, e, now);
+    if (follower == nullptr) return e;
+    follower->lost = true;
+    if (follower->state != Follower::cutting) ask(*follower, e, now);
     return e;
 }
 

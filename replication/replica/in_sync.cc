@@ -46,9 +46,11 @@ bool Replica::can_spare_the_damaged(const Leader& leader, InstantMs now) const {
 /// Why it should leave the ISR, as it is now.
 IsrChange Replica::leaving(const Leader& leader, const Peer& peer, InstantMs now) const {
     if (peer.left) return {peer.id, Cause::stepped_down};
-    if (!lags(leader, peer, now)) return {peer.id, Cause::corrupt_log};
-    return {peer.id, peer.attached ? Cause::fell_behind : Cause::disconnected,
-            lag_ms(leader, peer, now)};
+    if (lags(leader, peer, now))
+        return {peer.id, peer.attached ? Cause::fell_behind : Cause::disconnected,
+                lag_ms(leader, peer, now)};
+    if (peer.damaged) return {peer.id, Cause::corrupt_log};
+    return {peer.id, peer.slow_disk ? Cause::slow_disk : Cause::slow};
 }
 
 /// Why it has left the ISR, by a row that is in force: the controller fences whom it will, whatever
@@ -71,15 +73,19 @@ void Replica::review(Leader& leader, Effects& e, InstantMs now) {
         row_.isr.size() < 2 && std::ranges::any_of(leader.peers, [&](const Peer& p) {
             return !p.in_isr && belongs(leader, p, now);
         });
-    if (gives_up() && !somebody_may_join) return resign(e, now);
+    const bool cut_off = stays_isolated(leader, now);
+    if ((gives_up() || cut_off) && !somebody_may_join) return resign(e, now);
     if (leader.pending || now < leader.propose_from) return;
     const bool spare = can_spare_the_damaged(leader, now);
+    const bool any_slow = slow_ || std::ranges::any_of(leader.peers, &Peer::is_slow);
+    const bool spare_slow = any_slow && can_spare_the_slow(leader, now);
     const auto wanted = [&](const Peer& p) {
-        return belongs(leader, p, now) && !(spare && p.damaged);
+        return belongs(leader, p, now) && !(spare && p.damaged) && !(spare_slow && p.is_slow());
     };
     const bool same =
         std::ranges::all_of(leader.peers, [&](const Peer& p) { return wanted(p) == p.in_isr; });
     if (same && spare && damaged_) return resign(e, now);
+    if (same && spare_slow && slow_) return resign(e, now);
     // What it resigned by, and does not mean any more, may be taken yet: a new row ends that.
     if (same && !row_.recovering && !resigns()) return;
     std::vector<BrokerId> isr;

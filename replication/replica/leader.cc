@@ -52,6 +52,8 @@ void Replica::follow_row(Leader& leader, bool changed, Effects& e) {
         const bool in_isr = std::ranges::find(row_.isr, peer.id) != row_.isr.end();
         if (in_isr != peer.in_isr)
             e.isr_changes.push_back(in_isr ? IsrChange{.id = peer.id} : left(peer));
+        if (in_isr && !peer.in_isr) peer.pace = {};  // it may have been late while it caught up
+        if (gone(peer.id)) peer.forget_pace();
         peer.in_isr = in_isr;
         // The row is what became of all proposals for the one before.
         if (changed) peer.proposed = false;
@@ -142,8 +144,10 @@ void Replica::take(const Attach& a, Effects& e, InstantMs now) {
         peer.broker_epoch = a.broker_epoch;
         peer.left = a.leaves;
         peer.damaged = a.damaged;
+        peer.slow_disk = a.slow_disk;
         peer.start = a.start;
         peer.compacted = a.compacted;
+        if (a.leaves) peer.forget_pace();
         if (a.leaves) return review(leader, e, now);
         if (std::holds_alternative<Accepted>(reply.outcome)) {
             peer.attached = true;
@@ -173,6 +177,7 @@ Effects Replica::acknowledged(const Acknowledgement& a, InstantMs now) {
     peer->compacted = a.compacted;
     if (const Offset purged = std::min(a.purged, a.held); purged > log_.purged()) e.purged = purged;
     progressed(*leader, *peer, now);
+    time_followers(*leader, now);
     advance(*leader, e, now);
     review(*leader, e, now);
     return e;
@@ -180,8 +185,11 @@ Effects Replica::acknowledged(const Acknowledgement& a, InstantMs now) {
 
 Effects Replica::follower_lost(BrokerId id) {
     Effects e;
-    if (auto* leader = std::get_if<Leader>(&role_))
-        if (Peer* peer = find(leader->peers, id)) detach(*peer, e);
+    auto* leader = std::get_if<Leader>(&role_);
+    Peer* peer = leader ? find(leader->peers, id) : nullptr;
+    if (peer == nullptr) return e;
+    detach(*peer, e);
+    peer->forget_pace();
     return e;
 }
 
@@ -213,6 +221,7 @@ void Replica::progressed(Leader& leader, Peer& peer, InstantMs now) {
 
 /// Not in sync yet, but about to be.
 bool Replica::awaited(const Peer& peer, InstantMs now) const {
+    if (peer.is_slow() && row_.isr.size() >= min_fast_replicas()) return false;
     const Broker* broker = known(peer.id);
     return peer.attached && !peer.damaged && broker && broker->active && peer.caught_up &&
            now - *peer.caught_up <= options_.join_wait_ms;

@@ -32,6 +32,7 @@ struct Attach {
     Offset start = kNotTold;   // of its log
     Offset compacted = 0;      // its log, up to here
     Offset purged = kNotTold;  // see LocalLog::purged
+    bool slow_disk = false;    // see Replica::set_slow
 
     bool operator==(const Attach&) const = default;
 };
@@ -60,6 +61,7 @@ struct Restart {
     bool operator==(const Restart&) const = default;
 };
 /// The follower is behind in its metadata, or is no replica: it asks again when it knows more.
+/// A leader whose epoch ends also sends it to each follower, with the new epoch and no session.
 struct NotNow {
     bool operator==(const NotNow&) const = default;
 };

@@ -126,10 +126,13 @@ Effects Replica::log_moved(InstantMs now) {
     Effects e;
     high_watermark_ = std::max(high_watermark_, log_.start());
     if (auto* leader = std::get_if<Leader>(&role_)) {
+        time_followers(*leader, now);
         const Offset end = log_.end();
         if (end > leader->end) {
-            for (auto& peer : leader->peers)
+            for (auto& peer : leader->peers) {
                 if (safe_end(peer) >= leader->end) peer.caught_up = now;  // it had all until now
+                if (peer.attached) peer.pace.appended(end, now);
+            }
             leader->end = end;
         }
         advance(*leader, e, now);
@@ -179,18 +182,29 @@ void Replica::fitness_changed(Effects& e, InstantMs now) {
 Effects Replica::set_damaged(bool damaged, InstantMs now) {
     Effects e;
     if (std::exchange(damaged_, damaged) == damaged) return e;
+    impairment_changed(e, now);
+    report(e);
+    return e;
+}
+
+Effects Replica::set_slow(bool slow, InstantMs now) {
+    Effects e;
+    if (std::exchange(slow_, slow) != slow) impairment_changed(e, now);
+    return e;
+}
+
+void Replica::impairment_changed(Effects& e, InstantMs now) {
     if (auto* leader = std::get_if<Leader>(&role_)) {
         review(*leader, e, now);
     } else if (auto* follower = std::get_if<Follower>(&role_)) {
         if (follower->state != Follower::cutting) ask(*follower, e, now);
     }
-    report(e);
-    return e;
 }
 
 Effects Replica::tick(InstantMs now) {
     Effects e;
     if (auto* leader = std::get_if<Leader>(&role_)) {
+        time_followers(*leader, now);
         advance(*leader, e, now);
         send_again(*leader, e, now);
         review(*leader, e, now);
@@ -207,10 +221,11 @@ bool Replica::at_rest() const {
     const auto* leader = std::get_if<Leader>(&role_);
     if (leader == nullptr) return following() && !damaged_;
     const auto settled = [&](const Peer& p) {
-        return p.in_isr ? safe_end(p) >= leader->end && !p.left && !p.damaged : !p.attached;
+        if (!p.in_isr) return !p.attached;
+        return safe_end(p) >= leader->end && !p.left && !p.damaged && !p.is_slow();
     };
-    const bool wants_change =
-        leader->pending || gives_up() || damaged_ || row_.recovering || resigns();
+    const bool wants_change = leader->pending || gives_up() || damaged_ || slow_ ||
+                              row_.recovering || resigns() || is_isolated(*leader);
     return !wants_change && high_watermark_ >= leader->end &&
            std::ranges::all_of(leader->peers, settled);
 }

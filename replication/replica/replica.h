@@ -5,6 +5,9 @@
 #include <variant>
 #include <vector>
 
+#include "base/backoff.h"
+#include "base/pace.h"
+#include "base/probation.h"
 #include "metadata/log_report.h"
 #include "replication/replica/local_log.h"
 #include "replication/replica/message.h"
@@ -27,6 +30,18 @@ struct Options {
     InstantMs join_wait_ms = 500;
     /// Unanswered, an Attach or a proposal is sent again after this.
     InstantMs retry_ms = 1'000;
+    /// The minimum delay of an acknowledgement that is late (replica.slow.threshold.ms, see
+    /// base::Pace). 0: none is.
+    InstantMs slow_ms = 500;
+    /// A follower leaves the ISR once it has been late for so long,
+    InstantMs slow_for_ms = 2'000;
+    /// and stays out until it has not been late for such a period.
+    base::Backoff probation{10'000, 300'000};
+    /// After a longer time without an event, this process was probably paused.
+    InstantMs max_pause_ms = 1'000;
+    /// A leader that is cut off from its followers resigns after this. It must exceed their session
+    /// timeout: by then followers that have died are fenced. 0: it stays.
+    InstantMs isolated_ms = 4'000;
 };
 
 /// A change of the ISR, for the controller (AlterPartition). It is no longer recovering with it.
@@ -153,6 +168,10 @@ class Replica {
     /// Follows an image; images come in their order. To be told when the row, the minimum or one of
     /// these brokers has changed. Nothing happens as long as they don't know this process.
     Effects assign(const Assignment&, InstantMs now);
+    /// Whether the assignment should wait, because it moves the leadership between two live
+    /// brokers. The leader waits until its successor holds the log up to `acknowledged`, and
+    /// appends no more meanwhile. The successor follows on until the leader has stepped down.
+    bool awaits_handover(const Assignment&, Offset acknowledged) const;
     /// This process was registered anew.
     Effects registered(int64_t epoch);
     Effects set_options(const Options&, InstantMs now);
@@ -174,6 +193,9 @@ class Replica {
     /// where enough are in sync without it, it is not: a follower leaves the ISR, a leader resigns.
     /// Elsewhere it stays, as it has all the rest, and all that is new: damage stops no produces.
     Effects set_damaged(bool, InstantMs now);
+    /// Whether its disk is much slower than those of other brokers. As with damage, but at least
+    /// two others must remain in sync.
+    Effects set_slow(bool, InstantMs now);
 
     // ------------------------------------------------------------------------------ as the leader
     Effects attach(const Attach&, InstantMs now);
@@ -226,6 +248,10 @@ class Replica {
     /// Leading still, though it has asked that another one does: that one may lead already, and
     /// have a higher high watermark.
     bool resigns() const;
+    /// Resigning because its disk is slow.
+    bool demoted() const { return slow_ && resigns(); }
+    /// Leading, and cut off from followers that could lead and commit without it.
+    bool isolated() const { return leading() && is_isolated(std::get<Leader>(role_)); }
     /// Whether a log that was incomplete has caught up, or is the partition's log by election.
     bool log_is_complete() const;
     /// Where this leader's epoch began. Leaders only.
@@ -245,6 +271,7 @@ class Replica {
         bool attached = false;
         bool left = false;                // because it can't do its part
         bool damaged = false;             // as it said last
+        bool slow_disk = false;           // likewise
         std::optional<IsrChange> leaves;  // by the proposal that is pending
         int64_t broker_epoch = -1;        // that attached last
         uint64_t session = 0;             // the newest
@@ -257,6 +284,15 @@ class Replica {
         std::optional<InstantMs> caught_up;
         Offset mark = 0;
         InstantMs marked_at = 0;
+        base::Pace pace = {};
+        base::Probation probation = {};  // runs while it counts as slow by its pace
+
+        bool is_slow() const { return slow_disk || probation.running(); }
+        /// It was not slow, but gone.
+        void forget_pace() {
+            pace = {};
+            probation = {};
+        }
     };
     struct Pending {
         Proposal proposal;
@@ -268,6 +304,8 @@ class Replica {
         std::vector<Peer> peers;
         std::optional<Pending> pending;  // at most one, sent again until the row answers
         InstantMs propose_from = 0;      // not before
+        InstantMs timed_at = 0;          // the followers, last
+        std::optional<InstantMs> isolated_at = std::nullopt;
     };
     struct Follower {
         enum State { asking, cutting, following };
@@ -281,6 +319,8 @@ class Replica {
         Offset told_compacted = -1;
         Offset told_purged = -1;
         Offset compacted = kNotTold;  // by all
+        bool released = false;        // the leader has ended its epoch
+        bool lost = false;            // the stream broke, and no Attach was accepted since
     };
     struct Idle {};  // no replica, no leader, not registered, not fit, full, or failed
 
@@ -288,6 +328,7 @@ class Replica {
     void take_role(Effects&, InstantMs now);
     void step_aside(Effects&);
     void fitness_changed(Effects&, InstantMs now);
+    void impairment_changed(Effects&, InstantMs now);
     bool fit() const { return fit_ && !failed_; }
     bool may_follow() const { return fit() && !full_; }
     /// Whether another one should lead in its place, where it is named as the leader.
@@ -334,6 +375,18 @@ class Replica {
     void send_again(Leader&, Effects&, InstantMs now);
     void resign(Effects&, InstantMs now);
 
+    // pace.cc
+    size_t min_fast_replicas() const;
+    bool others_have(const Leader&, const Peer&, Offset end) const;
+    void time_followers(Leader&, InstantMs now);
+    void judge_pace(Peer&, InstantMs now) const;
+    bool can_spare_the_slow(const Leader&, InstantMs now) const;
+    bool is_isolated(const Leader&) const;
+    bool stays_isolated(Leader&, InstantMs now) const;
+
+    // handover.cc
+    bool leader_hands_over(const Assignment&) const;
+
     // follower.cc
     void ask(Follower&, Effects&, InstantMs now);
     Attach attach_in(uint64_t session) const;
@@ -354,6 +407,7 @@ class Replica {
     bool fit_ = true;
     bool full_ = false;
     bool damaged_ = false;
+    bool slow_ = false;
     /// The log is incomplete, and the controller may still count on it. It does not lead until it
     /// has been out of the ISR and the ELR: followers would truncate to what is left of it.
     bool unverified_;

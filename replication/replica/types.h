@@ -81,6 +81,8 @@ enum class Cause : uint8_t {
     disconnected,  // no stream leads to it
     stepped_down,  // it said that it can't follow: its log has failed, or its disk is full
     corrupt_log,
+    slow_disk,  // it said so
+    slow,       // its acknowledgements came much later than the others'
     restarted,  // another process of that broker was registered
     fenced,
     shutting_down,

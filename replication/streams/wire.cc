@@ -83,7 +83,8 @@ base::Result<Of<Attach>> taken(const v1::Attach& in, base::BrokerId from) {
                        .damaged = in.damaged(),
                        .start = in.has_start() ? in.start() : replica::kNotTold,
                        .compacted = in.compacted(),
-                       .purged = in.has_purged() ? in.purged() : replica::kNotTold}};
+                       .purged = in.has_purged() ? in.purged() : replica::kNotTold,
+                       .slow_disk = in.slow_disk()}};
 }
 
 /// Nothing if a newer version has an outcome that this one does not know.
@@ -144,6 +145,7 @@ std::string encode_attaches(const std::vector<Of<Attach>>& attaches) {
         a.set_last_epoch(attach.last_epoch);
         a.set_leaves(attach.leaves);
         a.set_damaged(attach.damaged);
+        a.set_slow_disk(attach.slow_disk);
         if (attach.start != replica::kNotTold) a.set_start(attach.start);
         a.set_compacted(attach.compacted);
         if (attach.purged != replica::kNotTold) a.set_purged(attach.purged);

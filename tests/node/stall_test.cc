@@ -50,9 +50,11 @@ class StallingDisk final : public io::DiskView {
         return uint64_t{path.find(preferred_) == std::string::npos ? 10u : 20u} << 30;
     }
 
-    void stall(bool stalls) {
+    /// Only files whose path contains `only`.
+    void stall(bool stalls, const std::string& only = {}) {
         const std::scoped_lock lock(mutex_);
         stalls_ = stalls;
+        stalling_ = only;
         changed_.notify_all();
     }
     base::Result<std::unique_ptr<io::File>> open(const std::string& path, io::Open how) override {
@@ -75,7 +77,7 @@ class StallingDisk final : public io::DiskView {
     };
     base::Status wait(const std::string& path) {
         std::unique_lock lock(mutex_);
-        changed_.wait(lock, [&] { return !stalls_; });
+        changed_.wait(lock, [&] { return !stalls_ || path.find(stalling_) == std::string::npos; });
         const bool fails = !failing_.empty() && path.find(failing_) != std::string::npos;
         return fails ? base::unavailable(path + ": input/output error") : base::ok();
     }
@@ -84,12 +86,13 @@ class StallingDisk final : public io::DiskView {
     std::mutex mutex_;
     std::condition_variable changed_;
     bool stalls_ = false;
-    std::string failing_, preferred_;
+    std::string failing_, preferred_, stalling_;
 };
 
 class TwoNodes : public testing::Test {
   protected:
-    TwoNodes() {
+    explicit TwoNodes(milliseconds stall_timeout = milliseconds(1000))
+        : stall_timeout_(stall_timeout) {
         std::string path = folder_for_tests() / "moldau-stall-XXXXXX";
         CHECK(::mkdtemp(path.data()) != nullptr);
         folder_ = path;
@@ -178,7 +181,7 @@ class TwoNodes : public testing::Test {
         s.cluster.listen = s.cluster.address = voters_[static_cast<size_t>(id)].address;
         s.cluster.heartbeat = milliseconds(100);
         s.cluster.session = milliseconds(6000);
-        s.cluster.stall = milliseconds(1000);
+        s.cluster.stall = stall_timeout_;
         s.librdkafka_names = {"rdkafka"};
         s.listeners = {
             {.host = "127.0.0.1", .port = 0, .advertised_host = "127.0.0.1", .advertised_port = 0}};
@@ -192,6 +195,7 @@ class TwoNodes : public testing::Test {
         return *std::move(node);
     }
 
+    const milliseconds stall_timeout_;
     std::string folder_;
     std::vector<broker::VoterSettings> voters_;
     std::vector<std::unique_ptr<broker::Node>> nodes_;
@@ -254,6 +258,39 @@ TEST_F(TwoNodes, ALogDirectoryThatFailsLosesItsLeadershipsAndNoOthers) {
     EXPECT_TRUE(comes_to_lead(0, "elsewhere"));
     EXPECT_EQ(produced("elsewhere", 0), ErrorCode::none);
     EXPECT_TRUE(comes([](const auto& now) { return now.brokers.size() == 2; }, "elsewhere"));
+}
+
+/// A directory is isolated only once it is known to be slower than the other broker's disks.
+class TwoPatientNodes : public TwoNodes {
+  protected:
+    TwoPatientNodes() : TwoNodes(milliseconds(5000)) {}
+};
+
+TEST_F(TwoPatientNodes, ALogDirectoryThatHangsCostsOnlyItsOwnPartitions) {
+    disk->prefer("/second-0");
+    create("hit", 0);
+    create("elsewhere", 0);
+    for (const auto* topic : {"hit", "elsewhere"})
+        ASSERT_EQ(produced(topic, 0), ErrorCode::none) << topic;
+
+    disk->stall(true, "/second-0");
+    auto waiting = connect(0);
+    const auto batch = batch_of({"waits for the disk"});
+    waiting.send(produce("hit", 0, batch), 9);
+    const auto goes_on_until = [&](const std::vector<int32_t>& isr) {
+        return comes(
+            [&](const auto& now) {
+                EXPECT_EQ(produced("elsewhere", 0), ErrorCode::none);
+                EXPECT_EQ(now.brokers.size(), 2u);
+                return now.topics.at(0).partitions.at(0).isr_nodes == isr;
+            },
+            "hit");
+    };
+    EXPECT_TRUE(goes_on_until({1}));
+    EXPECT_EQ(produced("hit", 1), ErrorCode::none);
+
+    disk->stall(false);
+    EXPECT_TRUE(goes_on_until({0, 1}));
 }
 
 }  // namespace

@@ -3,7 +3,8 @@
 add_library(replica_sim_parts OBJECT
     ${CMAKE_SOURCE_DIR}/broker/replicas/assignments.cc
     sim/cluster.cc sim/ghost.cc sim/log.cc sim/metadata.cc
-    sim/simulation.cc sim/simulation_damage.cc sim/simulation_faults.cc sim/simulation_links.cc)
+    sim/simulation.cc sim/simulation_damage.cc sim/simulation_faults.cc sim/simulation_links.cc
+    sim/simulation_slow.cc)
 moldau_together(replica_sim_parts)
 moldau_use_headers(replica_sim_parts moldau_headers)
 target_link_libraries(replica_sim_parts PUBLIC moldau_options moldau_sim moldau_decisions moldau_storage)
@@ -25,7 +26,7 @@ moldau_test(replica_stories_test
 
 # A copy of the core with faults that can be switched on; see mutants/mutants.txt.
 moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/replication/replica replica
-    follower.cc in_sync.cc leader.cc replica.cc report.cc)
+    follower.cc in_sync.cc leader.cc pace.cc replica.cc report.cc)
 moldau_test(replica_mutants_test
     SOURCES mutants/mutants_test.cc ${mutated}
     DEPS replica_sim_parts sim_tests

@@ -30,6 +30,7 @@ int main(int argc, char** argv) {
         all.rots += t.rots;
         all.fills += t.fills;
         all.drains += t.drains;
+        all.slow_disks += t.slow_disks;
         all.unregistrations += t.unregistrations;
         all.edited_files += t.edited_files;
         return what;
@@ -55,6 +56,7 @@ int main(int argc, char** argv) {
                                              {all.moves, "moves"},
                                              {all.rots, "damaged ranges"},
                                              {all.fills, "full disks"},
+                                             {all.slow_disks, "slow disks"},
                                              {all.drains, "drains"}};
     };
     return base::sim::run_program("replica_sim", argc, argv, run, totals);

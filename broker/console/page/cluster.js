@@ -6,7 +6,7 @@ import { configs } from "./configs.js";
 import { badge, el, link, named, number, panel, statCard, svg, table, time } from "./dom.js";
 import { linkProblems } from "./links.js";
 
-const states = { serving: "good", drained: "warn", stopping: "warn", fenced: "bad" };
+const states = { serving: "good", degraded: "warn", drained: "warn", stopping: "warn", fenced: "bad" };
 const state = (name) => badge(states[name] ?? "", name === "fenced" ? "out of service" : name);
 
 /** Renders advice that may end in a command. */
@@ -41,7 +41,8 @@ export async function overview({ signal }) {
       panel(now.stale ? "Brokers, as last known" : "Brokers", table("Brokers",
         [{ text: "Broker" }, { text: "State" }, { text: "Leads", number: true }, { text: "Replicas", number: true, wide: true },
           { text: "Out of sync", number: true }, { text: "Rack", wide: true }, { text: "Listeners", wide: true }],
-        now.brokers.map((b) => [el("a", { href: link(["broker", b.broker]) }, `Broker ${b.broker}`), state(b.state),
+        now.brokers.map((b) => [el("a", { href: link(["broker", b.broker]) }, `Broker ${b.broker}`),
+          state(b.degraded && b.state === "serving" ? "degraded" : b.state),
           number(b.leads), number(b.replicas), number(b.out_of_sync), b.rack ? named(b.rack) : "–", b.listeners.join(", ")]))),
       balancePanel(balance),
       panel("Last changes", past.entries.length ? events(past.entries.slice(0, 5)) : el("p", { class: "muted" }, "Nothing in the last hour."),

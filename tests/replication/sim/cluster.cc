@@ -335,6 +335,7 @@ void Cluster::tick(Node& node) {
     if (!node.core) return;
     if (node.rot_found && !node.log->rot()) told_of_rot(node, false);
     carry_out(node, node.core->set_full(node.full, now));
+    carry_out(node, node.core->set_slow(node.knows_slow, now));
     const bool at_rest = node.core->at_rest();
     const Effects e = node.core->tick(now);
     if (at_rest && (e.high_watermark || e.propose || !e.send.empty() || !node.core->at_rest()))

@@ -30,6 +30,8 @@ namespace replica::sim {
 ///    unclean only where something may be lost
 /// 25 after a power loss of all, a majority elects a leader
 /// 26 a follower sets aside what was acknowledged before it cuts it off
+/// 27 a slow replica leaves the ISR if, and only if, enough remain
+/// 28 a leader that is cut off from its followers is replaced
 class Ghost {
   public:
     using Nodes = std::map<BrokerId, Node>;

@@ -30,6 +30,8 @@ struct Node {
     int64_t image = 0;  // as far as it followed the metadata
     bool rot_found = false;
     bool full = false;        // its disk takes nothing more
+    bool slow = false;        // every sync takes long
+    bool knows_slow = false;  // as its broker has judged
     bool unreadable = false;  // its log can't be opened
 
     // The process.

@@ -15,6 +15,8 @@ constexpr InstantMs kToSettle = 20'000;
 Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
     Cluster::Settings settings;
     draw_knobs(settings.options);
+    with_slow_nodes_ = seed % 16 == 4;
+    if (with_slow_nodes_) enable_pace(settings.options);
     settings.options.durable = knobs_.durable;
     settings.most_records = world_.chance(50) ? 1 + static_cast<size_t>(world_.below(3)) : 64;
     settings.most_in_flight = world_.chance(30) ? 2 + world_.below(6) : 1000;
@@ -63,6 +65,7 @@ Simulation::Simulation(uint64_t seed, bool trace) : world_(seed, trace) {
     if (seed % 16 == 8 || seed % 16 == 12) every(60, [this] { rot(); });
     if (seed % 16 == 12 || seed % 16 == 15) every(70, [this] { fill_disks(); });
     if (seed % 16 == 15) every(80, [this] { drain(); });
+    if (with_slow_nodes_) every(50, [this] { slow_down_disks(); });
     if (with_operator) every(60, [this] { make_mistakes(); });
 }
 
@@ -103,6 +106,7 @@ void Simulation::draw_knobs(Options& o) {
     o.lost_max_ms = o.lag_max_ms % 3 == 1 ? o.lag_max_ms / 2 : o.lag_max_ms;
     o.join_wait_ms = world_.chance(50) ? 0 : world_.below(200);
     o.retry_ms = 30 + world_.below(150);
+    o.slow_ms = o.isolated_ms = 0;
 }
 
 Cluster::Outside Simulation::outside(bool trace) {
@@ -225,6 +229,7 @@ void Simulation::settle() {
     for (auto& [id, node] : cluster_->nodes()) {
         if (node.up && node.log && node.log->failed()) crash(node, false);
         if (!node.up) cluster_->start(node);
+        node.slow = node.knows_slow = false;
     }
     for (auto& [a, one] : cluster_->nodes())
         for (auto& [b, other] : cluster_->nodes())
@@ -260,6 +265,8 @@ std::optional<std::string> Simulation::run() {
         const auto before = ghost.acks;
         if (!until(kToCommit, [&] { return ghost.acks > before + 3; }))
             ghost.fail("nothing is acknowledged, though everything is healed");
+        if (with_slow_nodes_) drill_slow_disk();
+        if (with_slow_nodes_) drill_isolated_leader();
         producing_ = false;
         // All that was acknowledged on all replicas, and nothing else.
         if (!until(kToSettle, [this] { return settled(); }))

@@ -26,7 +26,7 @@ class Simulation {
         uint64_t simulated_ms = 0, events = 0, decisions = 0, elections = 0, unclean = 0, acks = 0,
                  committed = 0, cuts = 0, crashes = 0, blackouts = 0, wipes = 0, moves = 0,
                  losses = 0, rots = 0, fills = 0, drains = 0, recoveries = 0, harms = 0, drills = 0;
-        uint64_t unregistrations = 0, edited_files = 0;
+        uint64_t unregistrations = 0, edited_files = 0, slow_disks = 0;
     };
     Simulation(uint64_t seed, bool trace);
 
@@ -35,6 +35,8 @@ class Simulation {
     Totals totals();
 
   private:
+    static constexpr InstantMs kSlowSyncMs = 100;
+
     struct Knobs {  // percentages, and milliseconds
         int brokers = 3, replicas = 3, min_isr = 2;
         bool durable = true, unclean = false;
@@ -103,7 +105,17 @@ class Simulation {
     void look_after_disks();
     void drill();
 
+    // simulation_slow.cc
+    void enable_pace(Options&);
+    void slow_down_disks();
+    bool is_in_full_strength();
+    bool reaches_full_strength();
+    void drill_slow_disk();
+    void drill_isolated_leader();
+
     base::sim::World world_;
+    bool with_slow_nodes_ = false;
+    BrokerId isolated_ = kNobody;  // from the other brokers, after everything else has healed
     Knobs knobs_;
     bool quiet_ = false;
     bool producing_ = true;

@@ -6,6 +6,7 @@
 namespace replica::sim {
 
 bool Simulation::passes(BrokerId from, BrokerId to) {
+    if (from != kNobody && to != kNobody && (from == isolated_ || to == isolated_)) return false;
     return quiet_ || (!world_.chance(knobs_.loss) && !cut_.contains({from, to}));
 }
 
@@ -40,7 +41,7 @@ void Simulation::break_link(BrokerId a, BrokerId b) {
 void Simulation::sync(Node& node, const Log::Sync& sync) {
     const bool slow = !quiet_ && world_.chance(knobs_.slow_disk);
     const auto takes = 1 + world_.below(quiet_ ? 3 : slow ? knobs_.slowest_disk : 6);
-    at_node(takes, node.id, [this, sync](Node& n) {
+    at_node(node.slow ? kSlowSyncMs : takes, node.id, [this, sync](Node& n) {
         if (!quiet_ && world_.chance(knobs_.bad_disk)) return fail_disk(n);
         cluster_->finish_sync(n, sync);
     });

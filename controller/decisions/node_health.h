@@ -1,0 +1,43 @@
+#pragma once
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/time.h"
+#include "kafka/messages/degradation.h"
+
+namespace controller {
+
+/// The health that nodes have recently reported to the active controller. Not replicated.
+class NodeHealth {
+  public:
+    static constexpr base::InstantMs max_report_age_ms = 10'000;
+
+    /// A broker whose heartbeats have stopped for `max_sync_age_ms` may have any disk by now.
+    explicit NodeHealth(base::InstantMs max_sync_age_ms) : max_sync_age_ms_(max_sync_age_ms) {}
+
+    /// With each heartbeat: how long the broker's syncs take; negative if it doesn't know.
+    void report_sync_time(base::BrokerId, int32_t sync_ms, base::InstantMs now);
+    /// The median of the other brokers; of two in the middle, the slower.
+    std::optional<int32_t> peer_sync_ms(base::BrokerId, base::InstantMs now) const;
+
+    /// Replaces the node's earlier report.
+    void report(base::BrokerId, std::vector<kafka::Degradation>, base::InstantMs now);
+    /// By node id.
+    std::vector<kafka::Degradation> degradations(base::InstantMs now) const;
+
+  private:
+    template <class T>
+    struct Report {
+        T value;
+        base::InstantMs at = 0;
+    };
+
+    base::InstantMs max_sync_age_ms_;
+    std::map<base::BrokerId, Report<int32_t>> sync_times_;
+    std::map<base::BrokerId, Report<std::vector<kafka::Degradation>>> degradations_;
+};
+
+}  // namespace controller

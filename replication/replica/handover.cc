@@ -1,0 +1,35 @@
+// When a planned change of the leader may take effect without losing a record.
+#include <algorithm>
+
+#include "base/contains.h"
+#include "replication/replica/replica.h"
+
+namespace replica {
+
+bool Replica::awaits_handover(const Assignment& next, Offset acknowledged) const {
+    if (next.row.epoch <= row_.epoch || next.row.leader == row_.leader) return false;
+    if (const auto* leader = std::get_if<Leader>(&role_)) {
+        const auto successor = std::ranges::find(leader->peers, next.row.leader, &Peer::id);
+        // Without a session it has yet to attach, as this epoch has only just begun.
+        return successor != leader->peers.end() &&
+               (successor->attached || successor->session == 0) &&
+               std::max(successor->held, high_watermark_) < acknowledged;
+    }
+    const auto* follower = std::get_if<Follower>(&role_);
+    return follower != nullptr && next.row.leader == self_.id && !follower->released &&
+           !follower->lost && leader_hands_over(next);
+}
+
+bool Replica::leader_hands_over(const Assignment& next) const {
+    // It has stepped down. Older releases send no release, but they attach to their successor.
+    if (std::ranges::find(early_, row_.leader, &Attach::from) != early_.end()) return false;
+    // A broker that is no replica any more is not listed.
+    const auto broker = next.brokers.find(row_.leader);
+    if (broker == next.brokers.end()) return true;
+    const auto& [epoch, active, shutting_down] = broker->second;
+    // One that has resigned is out of the ISR, and may be too unwell to learn of its successor.
+    const bool is_well = active && base::contains(next.row.isr, row_.leader);
+    return is_process(row_.leader, epoch) && (is_well || shutting_down);
+}
+
+}  // namespace replica

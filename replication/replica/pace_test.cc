@@ -1,0 +1,164 @@
+#include "replication/replica/replica_fixture.h"
+
+namespace replica {
+namespace {
+
+class PaceTest : public ReplicaTest {
+  protected:
+    PaceTest() {
+        core.set_options({}, now);
+        lead({me, b, c});
+        attach(b, 0, 0, -1);
+        attach(c, 0, 0, -1);
+    }
+    /// Appends a record, which each follower acknowledges after its delay, the faster one first.
+    /// The controller accepts what is proposed meanwhile.
+    void write(InstantMs b_ms, InstantMs c_ms) {
+        const InstantMs began = now;
+        decide(append(log.next + 1));
+        for (const auto& [follower, delay] : {std::pair(b, b_ms), std::pair(c, c_ms)}) {
+            pass(began + delay - now);
+            decide(acknowledge(follower, log.next, log.next, session));
+        }
+    }
+    void pass(InstantMs ms) {
+        for (const InstantMs end = now + ms; now < end;)
+            decide(core.tick(now = std::min(now + 100, end)));
+    }
+    void decide(const Effects& e) {
+        if (!e.propose) return;
+        auto next = row(1, core.row().version + 1, proposed(e));
+        next.min_isr = min_isr;
+        changes = core.assign(next, now).isr_changes;
+    }
+    void set_min_isr(int value, Ids isr) {
+        auto next = row(1, core.row().version + 1, std::move(isr));
+        next.min_isr = min_isr = value;
+        core.assign(next, now);
+    }
+    Effects report_disk(BrokerId follower, bool slow) {
+        return core.attach({.from = follower,
+                            .broker_epoch = 10 + follower.value,
+                            .epoch = 1,
+                            .session = ++reports,
+                            .last_epoch = -1,
+                            .slow_disk = slow},
+                           now);
+    }
+    const Ids& isr() const { return core.row().isr; }
+
+    int min_isr = 2;
+    uint64_t session = 1, reports = 1;
+    Changes changes;
+};
+
+TEST_F(PaceTest, ALateFollowerLeavesAndReturnsLaterEachTime) {
+    for (const InstantMs probation_ms : {10'000, 20'000}) {
+        for (int i = 0; i < 3; ++i) write(5, 600);
+        ASSERT_EQ(isr(), (Ids{me, b, c}));
+        write(5, 600);
+        ASSERT_EQ(isr(), (Ids{me, b}));
+        EXPECT_EQ(changes, (Changes{{c, Cause::slow}}));
+        for (int i = 0; i < 100; ++i) write(5, 600);
+        pass(probation_ms - 300);
+        ASSERT_EQ(isr(), (Ids{me, b}));
+        pass(300);
+        ASSERT_EQ(isr(), (Ids{me, b, c}));
+    }
+}
+
+TEST_F(PaceTest, NothingWaitsForAFollowerOnProbation) {
+    for (int i = 0; i < 4; ++i) write(5, 600);
+    append(log.next + 1);
+    EXPECT_EQ(acknowledge(b, log.next, log.next).high_watermark, log.next);
+}
+
+TEST_F(PaceTest, NobodyLeavesWhileAllAreSlowOrOnlyNowAndThen) {
+    for (int i = 0; i < 20; ++i) write(300, 1000);
+    for (int i = 0; i < 20; ++i) write(5, i % 2 == 0 ? 1900 : 10);
+    EXPECT_EQ(core.row().version, 1);
+}
+
+TEST_F(PaceTest, APausedLeaderBlamesNoFollower) {
+    append(1);
+    acknowledge(b, 1, 1);
+    EXPECT_FALSE(core.tick(now += 2500).propose);
+    EXPECT_FALSE(acknowledge(c, 1, 1).propose);
+}
+
+TEST_F(PaceTest, ALateFollowerThatIsNeededStays) {
+    set_min_isr(3, {me, b, c});
+    for (int i = 0; i < 20; ++i) write(5, 1000);
+    EXPECT_EQ(isr(), (Ids{me, b, c}));
+}
+
+TEST_F(PaceTest, AFollowerThatWasGoneReturnsAtOnce) {
+    append(1);
+    acknowledge(b, 1, 1);
+    pass(2000);
+    ASSERT_EQ(isr(), (Ids{me, b}));
+    core.follower_lost(c);
+    EXPECT_EQ(proposed(attach(c, 1, 1, 1, 2)), (Ids{me, b, c}));
+}
+
+TEST_F(PaceTest, AFollowerWithASlowDiskIsInSyncOnlyWhereTwoOthersAreNot) {
+    set_min_isr(1, {me, b, c});
+    decide(report_disk(c, true));
+    EXPECT_EQ(changes, (Changes{{c, Cause::slow_disk}}));
+    decide(report_disk(b, true));
+    EXPECT_EQ(isr(), (Ids{me, b, c})) << "nothing is gained without it";
+    decide(report_disk(c, false));
+    EXPECT_EQ(isr(), (Ids{me, c}));
+}
+
+TEST_F(PaceTest, ALeaderWithASlowDiskResignsOnlyIfTwoFastOnesRemain) {
+    core.follower_lost(c);
+    EXPECT_FALSE(core.set_slow(true, now).propose);
+    EXPECT_FALSE(report_disk(c, true).propose);
+    EXPECT_EQ(proposed(report_disk(c, false)), (Ids{b, c}));
+    const auto follows = sent_attach(core.assign(row(2, 2, {b, c}, b), now));
+    ASSERT_TRUE(follows);
+    EXPECT_TRUE(follows->slow_disk);
+    EXPECT_FALSE(sent_attach(core.set_slow(false, now))->slow_disk);
+}
+
+class IsolationTest : public PaceTest {
+  protected:
+    IsolationTest() {
+        for (const auto follower : {b, c}) core.follower_lost(follower);
+        alone.row.elr = {b, c};
+    }
+    bool resigns_within(InstantMs ms) {
+        core.assign(alone, now);
+        return core.tick(now += ms).propose.has_value();
+    }
+
+    Assignment alone = row(1, 2, {me});
+};
+
+TEST_F(IsolationTest, ALeaderResignsToFollowersThatReachOnlyTheController) {
+    EXPECT_FALSE(resigns_within(3999));
+    EXPECT_FALSE(core.at_rest());
+    const auto e = core.tick(++now);
+    ASSERT_TRUE(e.propose);
+    EXPECT_EQ(proposed(e), Ids{});
+}
+
+TEST_F(IsolationTest, ANewLeaderGivesThemLongerToConnect) {
+    alone.row.epoch = 2;
+    EXPECT_FALSE(resigns_within(31'999));
+    EXPECT_TRUE(core.tick(++now).propose);
+}
+
+TEST_F(IsolationTest, ItStaysIfTheyCouldNotCommitWithoutIt) {
+    alone.brokers[c].active = false;
+    EXPECT_FALSE(resigns_within(60'000));
+}
+
+TEST_F(IsolationTest, ItStaysIfNoneOfThemMayBeElected) {
+    alone.row.elr.clear();
+    EXPECT_FALSE(resigns_within(60'000));
+}
+
+}  // namespace
+}  // namespace replica
