@@ -109,7 +109,8 @@ base::Status Connection::unreadable(const base::Status& cause) const {
 }
 
 base::Result<base::Bytes> Connection::exchange(const kafka::Api& api, kafka::Version version,
-                                               base::Bytes request, Deadline deadline) {
+                                               base::Bytes request, Deadline deadline,
+                                               const Watch& watch) {
     // Shared, as the call stays in flight after a timeout.
     struct Outcome {
         base::Bytes response;
@@ -128,10 +129,21 @@ base::Result<base::Bytes> Connection::exchange(const kafka::Api& api, kafka::Ver
     };
     call.done = [outcome](const base::Status& status) { outcome->status = status; };
     loop_->execute([&] { connection_->send(std::move(call)); });
-    RETURN_IF_ERROR(wait_for_peer(
-        *loop_, [&] { return outcome->status.has_value(); }, peer_, deadline));
+    RETURN_IF_ERROR(wait([&] { return outcome->status.has_value(); }, deadline, watch));
     RETURN_IF_ERROR(as_command_error(*outcome->status));
     return std::move(outcome->response);
+}
+
+base::Status Connection::wait(const base::Function<bool() const>& is_done, Deadline deadline,
+                              const Watch& watch) {
+    const auto sent_at = std::chrono::steady_clock::now();
+    for (std::chrono::milliseconds waited = handshake_timeout; watch && waited < deadline - sent_at;
+         waited += waited / 4) {
+        base::Status status = wait_for_peer(*loop_, is_done, peer_, sent_at + waited);
+        if (!absl::IsDeadlineExceeded(status)) return status;
+        RETURN_IF_ERROR(watch());
+    }
+    return wait_for_peer(*loop_, is_done, peer_, deadline);
 }
 
 base::Result<KafkaClient> KafkaClient::connect(const Common& common, Deadline deadline) {
@@ -187,6 +199,24 @@ bool KafkaClient::replace_stale_broker() {
         return true;
     }
     return false;
+}
+
+/// On a connection of its own, because the caller waits on another, and may hold more.
+base::Status KafkaClient::check_in_service(const Endpoint& peer) const {
+    const auto is_peer = [&](const auto& entry) { return entry.second.text() == peer.text(); };
+    const auto found = std::ranges::find_if(brokers_, is_peer);
+    const auto witness = std::ranges::find_if_not(brokers_, is_peer);
+    if (found == brokers_.end() || witness == brokers_.end()) return base::ok();
+    const Deadline soon = deadline_within(handshake_timeout);
+    const auto other = Connection::open(witness->second, access_, soon);
+    if (!other.ok()) return base::ok();
+    kafka::MetadataRequest request;
+    request.topics.emplace();
+    const auto response = (*other)->call<kafka::MetadataResponse>(request, soon);
+    const auto is_listed = [&](const auto& broker) { return broker.node_id == found->first; };
+    if (!response.ok() || std::ranges::any_of(response->brokers, is_listed)) return base::ok();
+    return absl::AbortedError("broker " + std::to_string(found->first) +
+                              " was fenced before it responded");
 }
 
 base::Result<Connection*> KafkaClient::first_reachable() {

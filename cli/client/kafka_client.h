@@ -1,5 +1,6 @@
 #pragma once
 #include <algorithm>
+#include <functional>
 #include <limits>
 #include <map>
 #include <memory>
@@ -45,6 +46,9 @@ class Connection {
   public:
     static constexpr kafka::Version no_limit = std::numeric_limits<kafka::Version>::max();
 
+    /// Called now and then while a response is overdue. An error ends the wait.
+    using Watch = std::function<base::Status()>;
+
     /// Connects, and logs in if `access` has credentials.
     static base::Result<std::unique_ptr<Connection>> open(const Endpoint& to, const Access& access,
                                                           Deadline deadline);
@@ -58,17 +62,17 @@ class Connection {
     /// fills only the fields of older versions says so here), and waits for its answer.
     template <class Response, class Request>
     base::Result<Response> call(const Request& request, Deadline deadline,
-                                kafka::Version newest = no_limit) {
+                                kafka::Version newest = no_limit, const Watch& watch = {}) {
         base::Bytes body;
-        return call_into<Response>(body, request, deadline, newest);
+        return call_into<Response>(body, request, deadline, newest, watch);
     }
     /// The same for a response with records, which are views into `body`.
     template <class Response, class Request>
     base::Result<Response> call_into(base::Bytes& body, const Request& request, Deadline deadline,
-                                     kafka::Version newest = no_limit) {
+                                     kafka::Version newest = no_limit, const Watch& watch = {}) {
         ASSIGN_OR_RETURN(const kafka::Version version, pick(Request::api, newest));
-        ASSIGN_OR_RETURN(
-            body, exchange(Request::api, version, kafka::encode(request, version).bytes, deadline));
+        ASSIGN_OR_RETURN(body, exchange(Request::api, version,
+                                        kafka::encode(request, version).bytes, deadline, watch));
         auto response = kafka::decode<Response>(body, version);
         if (!response.ok()) return unreadable(response.status());
         return *std::move(response);
@@ -80,7 +84,8 @@ class Connection {
     base::Result<kafka::Version> pick(const kafka::Api& api, kafka::Version newest) const;
     /// Sends an encoded request, and returns the encoded response. Neither has a header.
     base::Result<base::Bytes> exchange(const kafka::Api&, kafka::Version, base::Bytes request,
-                                       Deadline deadline);
+                                       Deadline deadline, const Watch&);
+    base::Status wait(const base::Function<bool() const>& is_done, Deadline, const Watch&);
     base::Status unreadable(const base::Status& cause) const;
 
     std::unique_ptr<io::CallerShard> loop_;
@@ -123,11 +128,13 @@ class KafkaClient {
                                           Coordinated what = Coordinated::group);
 
     /// Sends `request` to the broker that one of the functions above found, or returns their error.
+    /// Fails with kAborted if the cluster fences that broker before it responds.
     template <class Response, class Request>
     base::Result<Response> call(const base::Result<Connection*>& to, const Request& request,
                                 kafka::Version newest = Connection::no_limit) {
         RETURN_IF_ERROR(to.status());
-        return (*to)->call<Response>(request, deadline_, newest);
+        return (*to)->call<Response>(request, deadline_, newest,
+                                     [&] { return check_in_service((*to)->peer()); });
     }
     /// Sends `request` to any broker.
     template <class Response, class Request>
@@ -177,6 +184,8 @@ class KafkaClient {
     /// Replaces `any_` if it has lost its session and another bootstrap broker has one. Returns
     /// whether it did.
     bool replace_stale_broker();
+    /// kAborted if another broker no longer lists this one; OK also if that is unknown.
+    base::Status check_in_service(const Endpoint&) const;
     static base::Status status_of(const base::Status& status) { return status; }
     template <class T>
     static base::Status status_of(const base::Result<T>& result) {

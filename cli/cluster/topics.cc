@@ -35,7 +35,8 @@ base::Status delete_records_at(KafkaClient& client, int32_t leader, const TopicO
 
 }  // namespace
 
-base::Result<bool> create_topic(KafkaClient& client, const NewTopic& topic, bool if_not_exists) {
+base::Result<Creation> create_topic(KafkaClient& client, const NewTopic& topic,
+                                    bool if_not_exists) {
     kafka::CreateTopicsRequest request;
     auto& entry = request.topics.emplace_back();
     entry.name = topic.name;
@@ -46,17 +47,21 @@ base::Result<bool> create_topic(KafkaClient& client, const NewTopic& topic, bool
         config.name = key;
         config.value = value;
     }
-    request.timeout_ms = client.request_timeout_ms();
-    ASSIGN_OR_RETURN(const auto response,
-                     client.call<kafka::CreateTopicsResponse>(client.controller(), request));
-    for (const auto& result : response.topics) {
-        if (result.error_code == kafka::ErrorCode::none) continue;
-        if (result.error_code == kafka::ErrorCode::topic_already_exists && if_not_exists)
-            return false;
-        return failure(result.error_code, result.error_message,
-                       "can't create the topic '" + topic.name + "'");
-    }
-    return true;
+    int sent = 0;
+    return client.retry([&]() -> base::Result<Creation> {
+        ASSIGN_OR_RETURN(Connection* const controller, client.controller());
+        request.timeout_ms = client.request_timeout_ms();
+        ++sent;
+        ASSIGN_OR_RETURN(const auto response,
+                         client.call<kafka::CreateTopicsResponse>(controller, request));
+        for (const auto& result : response.topics) {
+            const bool exists = result.error_code == kafka::ErrorCode::topic_already_exists;
+            if (exists && sent > 1) return Creation::in_doubt;
+            if (exists && if_not_exists) return Creation::existed;
+            RETURN_IF_ERROR(check_error(result, "can't create the topic '" + topic.name + "'"));
+        }
+        return Creation::created;
+    });
 }
 
 base::Status check_topic_ready(KafkaClient& client, const std::string& name) {

@@ -18,10 +18,15 @@ struct NewTopic {
     std::vector<std::pair<std::string, std::string>> configs{};
 };
 
-/// Reports the broker's errors through failure(). With `if_not_exists`, an existing topic is left
-/// unchanged. Returns whether the topic was created.
-base::Result<bool> create_topic(KafkaClient& client, const NewTopic& topic,
-                                bool if_not_exists = false);
+enum class Creation : uint8_t {
+    created,
+    existed,
+    in_doubt,  // a retry found the topic, which the interrupted attempt has probably created
+};
+/// Retries as needed, and reports the broker's errors through failure(). With `if_not_exists`, an
+/// existing topic is left unchanged.
+base::Result<Creation> create_topic(KafkaClient& client, const NewTopic& topic,
+                                    bool if_not_exists = false);
 /// Returns kAborted, for retry(), until every partition of a new topic has a known leader.
 base::Status check_topic_ready(KafkaClient& client, const std::string& name);
 /// Returns how long the topic can be undeleted, in ms. kNotFound: there is no such topic.

@@ -57,7 +57,7 @@ struct Create {
         TopicOutcomes outcomes;
         base::Status status = outcomes.collect(names, [&](const std::string& name) {
             topic.name = name;
-            return client.retry([&] { return create_topic(client, topic, if_not_exists); });
+            return create(client, topic);
         });
         for (const std::string& name : names)
             if (status.ok()) status = client.retry([&] { return check_topic_ready(client, name); });
@@ -68,6 +68,17 @@ struct Create {
         for (const auto& [key, value] : pairs)
             note_if_without_effect(config::topic_options().find(key));
         return base::ok();
+    }
+
+    /// Returns whether the topic was created.
+    base::Result<bool> create(KafkaClient& client, const NewTopic& topic) const {
+        ASSIGN_OR_RETURN(const Creation outcome, create_topic(client, topic, if_not_exists));
+        if (outcome != Creation::in_doubt) return outcome == Creation::created;
+        print_warning("the first attempt to create '" + topic.name +
+                      "' was interrupted, and the topic exists now. If it may have existed before, "
+                      "check its settings: moldau topic describe " +
+                      topic.name);
+        return true;
     }
 };
 
@@ -140,8 +151,10 @@ struct Delete {
     std::string disposal_text(KafkaClient& client, const std::vector<Topic>& topics) const {
         constexpr const char* erased = "the messages would be erased, and could not be undeleted";
         if (erase) return erased;
+        const auto broker = client.any();
+        if (broker.ok() && !(*broker)->serves(kafka::ApiKey::describe_deleted_topics))
+            return erased;
         const auto deleted = describe_deleted_topics(client, topics.front().name);
-        if (absl::IsFailedPrecondition(deleted.status())) return erased;
         if (!deleted.ok())
             return "it is unknown whether this could be undone: " + base::message(deleted.status());
         if (deleted->retention_ms == 0) return erased;

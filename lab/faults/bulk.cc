@@ -90,7 +90,7 @@ base::Status send_burst(const cli::Common& clients, const Burst& burst,
     };
     ASSIGN_OR_RETURN(cli::KafkaClient before, connect());
     const cli::NewTopic topic{.name = burst.topic, .partitions = burst.partitions};
-    RETURN_IF_ERROR(before.retry([&] { return cli::create_topic(before, topic, true).status(); }));
+    RETURN_IF_ERROR(cli::create_topic(before, topic, true).status());
     RETURN_IF_ERROR(before.retry([&] { return cli::check_topic_ready(before, topic.name); }));
     RETURN_IF_ERROR(produce_burst(clients, burst, interrupted));
     ASSIGN_OR_RETURN(cli::KafkaClient after, connect());

@@ -199,8 +199,7 @@ class Runner {
     }
 
     static base::Status make_topic(cli::KafkaClient& client, const cli::NewTopic& spec) {
-        RETURN_IF_ERROR(
-            client.retry([&] { return cli::create_topic(client, spec, true).status(); }));
+        RETURN_IF_ERROR(cli::create_topic(client, spec, true).status());
         return client.retry([&] { return cli::check_topic_ready(client, spec.name); });
     }
 
