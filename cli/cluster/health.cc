@@ -191,6 +191,8 @@ std::vector<std::string> Health::problems() const {
         out.push_back(named("controller", "controllers", unheard,
                             " has no contact with the active controller",
                             " have no contact with the active controller"));
+    for (const auto& one : degradations)
+        out.push_back("node " + std::to_string(one.node_id) + ": " + displayable(one.message));
     out.insert(out.end(), clock_problems.begin(), clock_problems.end());
     if (!unread.empty()) out.push_back("the topics can't be read: " + unread);
     if (!offline_logs.empty()) {
@@ -231,6 +233,8 @@ std::vector<std::string> Health::what_to_do() const {
         out.emplace_back(
             "A replica is offline when its log can't be opened, has failed or has a corrupt "
             "segment. Its broker's log has the cause.");
+    for (const auto& one : degradations)
+        if (!base::contains(out, one.advice())) out.push_back(one.advice());
     if (!clock_problems.empty())
         out.emplace_back(
             "Synchronize the clocks. Until then, nothing expires ahead of the cluster's time.");
@@ -288,6 +292,13 @@ nlohmann::ordered_json Health::json() const {
         silences.push_back({{"broker", s.broker ? Json(*s.broker) : Json()},
                             {"address", s.address},
                             {"why", s.why}});
+    auto degraded_nodes = Json::array();
+    for (const auto& one : degradations)
+        degraded_nodes.push_back(
+            {{"node", one.node_id},
+             {"cause", one.cause},
+             {"directory", one.directory.empty() ? Json() : Json(one.directory)},
+             {"message", one.message}});
     return {{"cluster", cluster.empty() ? Json() : Json(cluster)},
             {"state", name(state())},
             {"healthy", state() == State::healthy},
@@ -303,6 +314,7 @@ nlohmann::ordered_json Health::json() const {
             {"controller", controller ? Json(*controller) : Json()},
             {"epoch", epoch ? Json(*epoch) : Json()},
             {"unheard_controllers", unheard},
+            {"degraded_nodes", degraded_nodes},
             {"topics", topics},
             {"partitions", partitions},
             {"offline", offline},

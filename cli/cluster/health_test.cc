@@ -146,6 +146,21 @@ TEST_F(HealthTest, TopicsThatCanNotBeReadAreNotTakenForNone) {
     EXPECT_THAT(h.problems(), ElementsAre("the topics can't be read: it closed the connection"));
 }
 
+TEST_F(HealthTest, DegradedNodesAreNamedWithTheirCause) {
+    Health found = health();
+    EXPECT_EQ(found.json()["degraded_nodes"].dump(), "[]");
+    found.degradations = {
+        {1, kafka::Degradation::slow_disk, "/a", "slow disk under /a"},
+        {2, kafka::Degradation::stalled_disk, "/b", "disk stalled under /\x1b\n"}};
+    EXPECT_EQ(found.state(), State::degraded);
+    EXPECT_THAT(found.problems(),
+                ElementsAre("node 1: slow disk under /a",
+                            testing::MatchesRegex("node 2: disk stalled under /[[:print:]]+")));
+    EXPECT_THAT(found.what_to_do(), ElementsAre(testing::StartsWith("Check the disk")));
+    EXPECT_EQ(found.json()["degraded_nodes"][0].dump(),
+              R"({"node":1,"cause":"slow_disk","directory":"/a","message":"slow disk under /a"})");
+}
+
 TEST_F(HealthTest, FencedBrokersAreNamed) {
     broker(0).is_fenced = broker(1).is_fenced = true;
     EXPECT_THAT(health().problems(), ElementsAre("brokers 0,2 are out of service"));

@@ -58,7 +58,8 @@ base::Result<ClusterOverview> cluster_overview(KafkaClient& client, bool must_be
     ASSIGN_OR_RETURN(auto overview, request_overview(client, must_be_complete));
     ClusterOverview out{.from_controller = overview.present,
                         .config_warnings = std::move(overview.config_warnings),
-                        .clock_problems = std::move(overview.clock_problems)};
+                        .clock_problems = std::move(overview.clock_problems),
+                        .degradations = std::move(overview.degradations)};
     const auto only_brokers = std::optional(std::vector<std::string>{});
     ASSIGN_OR_RETURN(out.metadata, client.metadata(overview.present ? only_brokers : std::nullopt));
     for (auto& topic : overview.topics) {

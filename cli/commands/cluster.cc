@@ -46,6 +46,7 @@ struct ClusterStatus {
             health_of(survey, std::move(overview->metadata), overview->min_isr, balance);
         health.config_warnings = std::move(overview->config_warnings);
         health.clock_problems = std::move(overview->clock_problems);
+        health.degradations = std::move(overview->degradations);
         return health;
     }
 

@@ -195,6 +195,16 @@ groups:
           summary: "The audit trail lacks {{ $labels.category }} of {{ $labels.instance }}"
           runbook_url: docs/runbooks/alerts.md#moldauauditeventsdropped
 
+      # The window bridges the pauses of a disk that keeps relapsing.
+      - alert: MoldauNodeDegraded
+        expr: max_over_time(moldau_node_degraded[1m]) == 1
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is degraded: {{ $labels.cause }} {{ $labels.log_dir }}"
+          runbook_url: docs/runbooks/alerts.md#moldaunodedegraded
+
       - alert: MoldauSlowDisk
         expr: |-
           histogram_quantile(0.99,

@@ -6,7 +6,8 @@
 
 namespace lab {
 
-inline constexpr const char* await_in_sync = "wait until in sync, at most 2m\n";
+/// A replica that was slow again and again stays out of the ISR for up to five minutes.
+inline constexpr const char* await_in_sync = "wait until in sync, at most 7m\n";
 inline constexpr const char* await_balance = "wait until balanced, at most 5m\n";
 inline constexpr const char* await_effects = "wait until it shows\n";
 /// Slow syncs leave a lot of data unsynced.

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "lab/scenario/compound_faults.h"
+#include "lab/scenario/drawing.h"
 #include "lab/scenario/mistakes.h"
 #include "lab/scenario/scenario.h"
 
@@ -109,7 +110,7 @@ constexpr std::array known_faults{
     // This lasts longer than a producer's request timeout, after which it resends.
     FaultRecipe{
         "slow-network",
-        "wait until in sync, at most 2m\nslow the network of all to 4 MB/s\nsend a bulk of 80 MB",
+        "wait until in sync, at most 7m\nslow the network of all to 4 MB/s\nsend a bulk of 80 MB",
         own_brokers | own_network | other_replicas, false},
     // The bytes that recovery finds past the journal's end differ from crash to crash.
     FaultRecipe{"imitations",
@@ -201,9 +202,8 @@ std::string lines_of(const FaultRecipe& fault, const RandomScenarioOptions& opti
     else out += absl::StrReplaceAll(fault.lines, {{"WHO", selector}}) + "\n";
     if (fault.lasts) out += "load " + std::to_string(away_ms) + "ms\n";
     out += "heal\n";
-    return out + (skips_recovery
-                      ? "wait until led, at most 2m\n"
-                      : "wait until in sync, at most 2m\nwait until flowing, at most 2m\n");
+    return out + (skips_recovery ? "wait until led, at most 2m\n"
+                                 : std::string(await_in_sync) + "wait until flowing, at most 2m\n");
 }
 
 }  // namespace

@@ -273,6 +273,23 @@ tests:
         eval_time: 4m
         exp_samples: [{labels: '{alertname="MoldauTransactionalIdsFull", job="m"}', value: 1}]
 
+  - name: a node that stays degraded, one that keeps relapsing, and one that recovers
+    interval: 30s
+    input_series:
+      - series: moldau_node_degraded{job="m", instance="stays", cause="stalled_disk", log_dir="/data"}
+        values: 1x10
+      - series: moldau_node_degraded{job="m", instance="relapses", cause="slow_disk", log_dir="/data"}
+        values: 1 1 0 1 1 0 1 1 0 1 1
+      - series: moldau_node_degraded{job="m", instance="recovers", cause="slow_disk", log_dir="/data"}
+        values: 1 1 0x8
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 2m}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="MoldauNodeDegraded", instance="stays"}', value: 1}
+          - {labels: '{alertname="MoldauNodeDegraded", instance="relapses"}', value: 1}
+
   - name: a disk whose syncs take long, and a good one
     interval: 15s
     input_series:
