@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include <cerrno>
+#include <limits>
 #include <mutex>
 #include <optional>
 #include <system_error>
@@ -54,6 +55,13 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
         if (!addresses.ok()) return finish(base::unavailable(base::message(addresses.status())));
         for (const auto& ip : *addresses) endpoints_.emplace_back(ip, port_);
         try_next();
+    }
+    /// For want of a current result. The peer may have moved, so a refusal proves nothing.
+    void try_previous_addresses(const Resolver::Addresses& addresses) {
+        if (!endpoints_.empty()) return;
+        failure_ = "the DNS lookup is slow, and the previous address accepts no connection";
+        rank_ = std::numeric_limits<int>::max();
+        try_addresses(addresses);
     }
     void cancel() {
         done_ = nullptr;
@@ -160,8 +168,8 @@ class TcpConnecting final : public Connecting {
         auto previous = shared_resolver().resolve(host, result_);
         if (previous.addresses.empty()) return;
         slow_lookup_ = shard.after(previous.slow_in,
-                                   [result = result_, addresses = std::move(previous.addresses)] {
-                                       result->on_resolved(addresses);
+                                   [dialer = dialer_, addresses = std::move(previous.addresses)] {
+                                       dialer->try_previous_addresses(addresses);
                                    });
     }
 

@@ -50,10 +50,8 @@ TEST_F(ResolverTest, UsesThePreviousAddressWhileALookupIsSlow) {
     FakeDns dns(always_slow);
     dns.respond_with_ip("peer", "127.0.0.1");
     dial();
-    EXPECT_EQ(error(), "127.0.0.1:0: Connection refused");
-    dns.respond_with_ip("peer", "127.0.0.2");
-    dial();
-    EXPECT_EQ(error(), "127.0.0.2:0: Connection refused");
+    EXPECT_EQ(error(), "the DNS lookup is slow, and the previous address accepts no connection")
+        << "a refusal would get the peer fenced";
 }
 
 TEST_F(ResolverTest, UsesAChangedAddressAtOnceIfTheLookupIsFast) {
