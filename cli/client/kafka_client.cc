@@ -136,12 +136,16 @@ base::Result<base::Bytes> Connection::exchange(const kafka::Api& api, kafka::Ver
 
 base::Status Connection::wait(const base::Function<bool() const>& is_done, Deadline deadline,
                               const Watch& watch) {
-    const auto sent_at = std::chrono::steady_clock::now();
-    for (std::chrono::milliseconds waited = handshake_timeout; watch && waited < deadline - sent_at;
-         waited += waited / 4) {
-        base::Status status = wait_for_peer(*loop_, is_done, peer_, sent_at + waited);
+    using Clock = std::chrono::steady_clock;
+    const auto sent_at = Clock::now();
+    for (Deadline until = sent_at + handshake_timeout; watch && until < deadline;
+         until = Clock::now() + (Clock::now() - sent_at) / 4) {
+        base::Status status = wait_for_peer(*loop_, is_done, peer_, until);
         if (!absl::IsDeadlineExceeded(status)) return status;
-        RETURN_IF_ERROR(watch());
+        status = watch();
+        // The response may have arrived meanwhile.
+        if (!status.ok())
+            return loop_->wait(is_done, std::chrono::milliseconds(50)) ? base::ok() : status;
     }
     return wait_for_peer(*loop_, is_done, peer_, deadline);
 }

@@ -47,16 +47,18 @@ base::Result<Creation> create_topic(KafkaClient& client, const NewTopic& topic,
         config.name = key;
         config.value = value;
     }
-    int sent = 0;
+    bool in_doubt = false;  // whether an earlier attempt may have taken effect
     return client.retry([&]() -> base::Result<Creation> {
         ASSIGN_OR_RETURN(Connection* const controller, client.controller());
         request.timeout_ms = client.request_timeout_ms();
-        ++sent;
+        const bool was_in_doubt = std::exchange(in_doubt, true);
         ASSIGN_OR_RETURN(const auto response,
                          client.call<kafka::CreateTopicsResponse>(controller, request));
         for (const auto& result : response.topics) {
             const bool exists = result.error_code == kafka::ErrorCode::topic_already_exists;
-            if (exists && sent > 1) return Creation::in_doubt;
+            in_doubt = was_in_doubt || result.error_code == kafka::ErrorCode::request_timed_out ||
+                       result.error_code == kafka::ErrorCode::not_controller;
+            if (exists && was_in_doubt) return Creation::in_doubt;
             if (exists && if_not_exists) return Creation::existed;
             RETURN_IF_ERROR(check_error(result, "can't create the topic '" + topic.name + "'"));
         }
