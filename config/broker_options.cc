@@ -125,7 +125,8 @@ std::vector<Option> identity() {
             .at_least(1),
         int32("broker.disk.stall.timeout.ms", 3000,
               "A broker whose disk sync takes longer than this, or whose event loop stalls for as "
-              "long, asks the controller to elect other leaders until it has recovered.")
+              "long, asks the controller to elect other leaders until it has recovered. If one of "
+              "several log directories stalls, only its partitions move.")
             .at_least(1)
             .own(),
         int32("replica.slow.threshold.ms", 500,

@@ -80,6 +80,11 @@ TEST_F(LeaderHandoverTest, ItWaitsForASuccessorThatHasYetToAttach) {
     EXPECT_FALSE(has_moved());
 }
 
+TEST_F(LeaderHandoverTest, ItDoesNotWaitIfItHasResigned) {
+    move(assigned(2, 2, {0, 1}, {1}));
+    EXPECT_TRUE(moved);
+}
+
 TEST_F(LeaderHandoverTest, ItStopsWaitingWhenTheStreamBreaks) {
     move(next);
     partition->follower_lost({1});
@@ -137,6 +142,7 @@ TEST_F(SuccessorHandoverTest, ALeaderOfAnOlderReleaseReleasesItByAttaching) {
 }
 
 TEST_F(SuccessorHandoverTest, ItWaitsForALeaderThatShutsDown) {
+    next = assigned(2, 2, {0, 1}, {0});
     next.brokers[{1}] = {.epoch = kBrokerEpoch, .active = false, .shutting_down = true};
     move(next);
     EXPECT_FALSE(has_moved());
@@ -155,6 +161,7 @@ TEST_F(SuccessorHandoverTest, ItDoesNotWaitForALeaderThatHasResigned) {
 }
 
 TEST_F(SuccessorHandoverTest, AFailoverDoesNotWait) {
+    next = assigned(2, 2, {0, 1}, {0});
     next.brokers[{1}].active = false;
     move(next);
     EXPECT_TRUE(moved);

@@ -6,8 +6,21 @@
 
 namespace replica {
 
+namespace {
+
+/// A leader that was fenced or has resigned is out of the ISR, and may be too unwell to learn of
+/// its successor.
+bool is_planned(const Assignment& next, BrokerId leader) {
+    const auto broker = next.brokers.find(leader);
+    return !base::contains(next.row.replicas, leader) || base::contains(next.row.isr, leader) ||
+           (broker != next.brokers.end() && broker->second.shutting_down);
+}
+
+}  // namespace
+
 bool Replica::awaits_handover(const Assignment& next, Offset acknowledged) const {
     if (next.row.epoch <= row_.epoch || next.row.leader == row_.leader) return false;
+    if (!is_planned(next, row_.leader)) return false;
     if (const auto* leader = std::get_if<Leader>(&role_)) {
         const auto successor = std::ranges::find(leader->peers, next.row.leader, &Peer::id);
         // Without a session it has yet to attach, as this epoch has only just begun.
@@ -23,13 +36,8 @@ bool Replica::awaits_handover(const Assignment& next, Offset acknowledged) const
 bool Replica::leader_hands_over(const Assignment& next) const {
     // It has stepped down. Older releases send no release, but they attach to their successor.
     if (std::ranges::find(early_, row_.leader, &Attach::from) != early_.end()) return false;
-    // A broker that is no replica any more is not listed.
     const auto broker = next.brokers.find(row_.leader);
-    if (broker == next.brokers.end()) return true;
-    const auto& [epoch, active, shutting_down] = broker->second;
-    // One that has resigned is out of the ISR, and may be too unwell to learn of its successor.
-    const bool is_well = active && base::contains(next.row.isr, row_.leader);
-    return is_process(row_.leader, epoch) && (is_well || shutting_down);
+    return broker == next.brokers.end() || is_process(row_.leader, broker->second.epoch);
 }
 
 }  // namespace replica
