@@ -1,5 +1,7 @@
 #include "cli/cluster/topics.h"
 
+#include <utility>
+
 #include "absl/strings/numbers.h"
 #include "cli/cluster/describe.h"
 #include "kafka/messages/create_topics.h"
