@@ -64,9 +64,9 @@ void Simulation::drill_slow_disk() {
     if (left != can_be_spared)
         cluster_->ghost().fail(left ? "27: a slow replica has left too few in sync"
                                     : "27: a slow replica stays in sync");
-    const auto epoch = metadata_->row().leader_epoch;
+    // Only the leader that has timed a follower knows that it is slow.
     if (left && until(kToReact / 4, is_in_sync) &&
-        (node.knows_slow || metadata_->row().leader_epoch == epoch))
+        (node.knows_slow || metadata_->row().leader_epoch == row.leader_epoch))
         cluster_->ghost().fail("27: a replica is back in sync while it is slow");
     node.slow = node.knows_slow = false;
 }
