@@ -89,6 +89,12 @@ class MetadataFollowerTest : public testing::Test {
         to.partition_epoch = from.partition_epoch;
         decide({metadata::partition_change_record(topic, from, to)});
     }
+    /// The previous leader does not exist here, so its handover times out.
+    void take_over() {
+        shards.settle();
+        shards.pass(milliseconds(1000));
+        shards.settle();
+    }
     kafka::ErrorCode heartbeat() {
         auto error = kafka::ErrorCode::unknown_server_error;
         kafka::HeartbeatRequest request;
@@ -210,7 +216,7 @@ TEST_F(MetadataFollowerTest, APartitionThatComesBackStartsEmpty) {
     assign({2});
     assign({2, 1}, {1});
     assign({1});
-    shards.settle();
+    take_over();
     ASSERT_TRUE(has());
     EXPECT_EQ(partition().log().end(), 0);
     EXPECT_TRUE(partition().leading());
@@ -333,12 +339,14 @@ TEST_F(MetadataFollowerTest, GroupsAreServedWhileTheirPartitionIsLedHere) {
     EXPECT_EQ(heartbeat(), kafka::ErrorCode::not_coordinator);
     assign({1, 2});
     shards.settle();
+    EXPECT_EQ(heartbeat(), kafka::ErrorCode::not_coordinator) << "until the handover ends";
+    take_over();
     EXPECT_EQ(heartbeat(), kafka::ErrorCode::unknown_member_id);
     assign({2, 1});
     shards.settle();
     EXPECT_EQ(heartbeat(), kafka::ErrorCode::not_coordinator);
     assign({1, 2});
-    shards.settle();
+    take_over();
     EXPECT_EQ(heartbeat(), kafka::ErrorCode::unknown_member_id);
     assign({2});
     shards.settle();
@@ -385,7 +393,7 @@ TEST_F(MetadataFollowerTest, TransactionsAreServedWhileTheirPartitionIsLedHere) 
     shards.settle();
     EXPECT_EQ(end_transaction(), kafka::ErrorCode::not_coordinator);
     assign({1, 2});
-    shards.settle();
+    take_over();
     EXPECT_EQ(end_transaction(), kafka::ErrorCode::invalid_producer_id_mapping) << "no such id";
     assign({2});
     shards.settle();
@@ -403,7 +411,7 @@ TEST_F(MetadataFollowerTest, ARegistrationAnewGivesBackTheRolesOnceAnImageKnowsI
     assign({2, 1});
     register_broker();
     assign({1, 2});
-    shards.settle();
+    take_over();
     EXPECT_TRUE(partition().leading());
 }
 
