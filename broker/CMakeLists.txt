@@ -63,7 +63,7 @@ moldau_library(broker
         link/sync/report.cc link/sync/rights.cc link/sync/supervisors.cc link/sync/task.cc link/sync/topics.cc
         membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
-        membership/node_reporter.cc
+        membership/freeze_recovery.cc membership/node_reporter.cc
         membership/link_faults.cc membership/node_security.cc membership/registration.cc membership/session.cc
         membership/slow_disk.cc membership/stalls.cc
         membership/peer_query.cc membership/recovery_guard.cc membership/recovery_plan.cc membership/stopped_node.cc

@@ -20,6 +20,14 @@ constexpr DifferenceRow kDifferenceRows[] = {
             "0012-connections-end-to-refresh-metadata.md) in seconds instead of a minute",
      .test =
          "tests/cluster/replication/test_lost_leaders.py::test_librdkafka_leaves_a_frozen_leader"},
+    {.name = "close-when-frozen",
+     .id = Difference::close_when_frozen,
+     .what = "When a node's process has been stopped for a fifth of `broker.session.timeout.ms`, "
+             "its connections close and its ports refuse new ones until it resumes",
+     .why = "Clients [leave it like a dead one](decisions/"
+            "0051-a-watchdog-makes-a-frozen-process-look-dead.md), without their own timeouts",
+     .test = "tests/cluster/replication/"
+             "test_frozen_process.py::test_a_frozen_leader_looks_dead_until_it_resumes"},
     {.name = "close-stalled-transaction",
      .id = Difference::close_stalled_transaction,
      .clients = Clients::librdkafka,

@@ -31,6 +31,7 @@ enum class Difference : uint8_t {
     wait_for_new_topic,
     wait_for_coordinator,
     concurrent_requests,
+    close_when_frozen,
 };
 
 /// One intended difference from Kafka that a client can see.

@@ -181,6 +181,13 @@ void Registration::renew_session(int64_t index, bool is_fenced) {
     session_timer_ = home_.after(left, [this] { check_session(); });
 }
 
+void Registration::end_session(base::InstantMs since) {
+    if (stopped_) return;
+    session_.revoke(since, io::monotonic_clock());
+    check_session();
+    if (epoch_ >= 0) beat_after(kSoon);
+}
+
 void Registration::log_fencing(bool is_fenced) const {
     if (withdraws_) return;  // so ends a controlled shutdown
     if (!is_fenced) return spdlog::info("{} unfenced by the controller", label());

@@ -41,6 +41,8 @@ class Registration {
     void on_session_end(base::Function<void(base::InstantMs)> told) {
         told_session_end_ = std::move(told);
     }
+    /// The controller may have fenced this broker at any time after `since`.
+    void end_session(base::InstantMs since);
     /// Checked before each heartbeat. While this broker is unfit, it asks that others lead.
     void set_health(Health& health) { health_ = &health; }
     /// Logs that the controller has fenced this broker, or unfenced it, as the metadata shows.

@@ -5,6 +5,7 @@
 namespace broker {
 
 void Session::answered(const Answer& answer, base::InstantMs now) {
+    if (answer.sent <= revoked_at_) return;
     // What others were given while there was no session is known only from there on.
     if (!look(now)) awaited_ = answer.index;
     taken_out_ = answer.taken_out;
@@ -14,6 +15,11 @@ void Session::answered(const Answer& answer, base::InstantMs now) {
     }
     heard_of_ = answer.sent;
     end_ = answer.sent + (answer.by_itself ? length_ / 2 : length_);
+}
+
+void Session::revoke(base::InstantMs since, base::InstantMs now) {
+    end_ = std::min(end_, since);
+    revoked_at_ = now;
 }
 
 bool Session::caught_up_to(int64_t index) {

@@ -22,6 +22,9 @@ class Session {
     explicit Session(base::InstantMs length) : length_(length) {}
 
     void answered(const Answer&, base::InstantMs now);
+    /// The controller may have ended the session at `since`, without waiting for its timeout.
+    /// Heartbeats that were sent before `now` don't renew it.
+    void revoke(base::InstantMs since, base::InstantMs now);
     /// How far this broker has brought the metadata into effect. True: it now knows all that was
     /// decided while it had no session, which it needs for another.
     bool caught_up_to(int64_t index);
@@ -51,6 +54,7 @@ class Session {
     base::InstantMs end_ = 0;  // 0: there was no answer yet, or never will be
     int64_t awaited_ = 0;      // index of the metadata; before, there is no session
     int64_t known_ = 0;
+    base::InstantMs revoked_at_ = 0;
 };
 
 }  // namespace broker

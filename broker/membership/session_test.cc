@@ -25,6 +25,22 @@ TEST_F(SessionTest, LastsFromTheHeartbeatThatWasAnswered) {
     EXPECT_FALSE(session.look(now + 8000));
 }
 
+TEST_F(SessionTest, OnceRevokedOnlyALaterHeartbeatRenewsIt) {
+    answer({.index = 5});
+    const base::InstantMs frozen_at = now + 100;
+    now += 1000;
+    session.revoke(frozen_at, now);
+    EXPECT_FALSE(session.look(now));
+    session.answered({.sent = frozen_at, .index = 5}, now);
+    session.caught_up_to(5);
+    EXPECT_FALSE(session.look(now));
+    now += 20;
+    answer({.index = 7});
+    EXPECT_FALSE(session.look(now)) << "it does not know yet who leads";
+    session.caught_up_to(7);
+    EXPECT_TRUE(session.look(now));
+}
+
 TEST_F(SessionTest, ItsOwnControllersAnswerCountsForHalf) {
     answer({.by_itself = true});
     EXPECT_EQ(session.end(), now + 4500);

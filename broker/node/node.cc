@@ -19,18 +19,21 @@ namespace broker {
 
 namespace {
 
+[[noreturn]] void exit_at_once(const char* what, const base::Status& why) {
+    spdlog::critical("{}, ending the process: {}", what, base::message(why));
+    spdlog::default_logger()->flush();
+    std::_Exit(EXIT_FAILURE);
+}
+
 /// A node without its metadata log can't follow the cluster, and nobody knows what is on the disk
 /// after a failed write: only a new start can tell. So the process ends at once, as if it was
 /// killed, and others take over. To stop in order it would have to write. A program that is too old
 /// for what the log says ends likewise: it can't follow the cluster either.
 [[noreturn]] void end_process(const base::Status& why) {
-    spdlog::critical("{}, ending the process: {}",
-                     absl::IsFailedPrecondition(why) ? "metadata version not supported"
-                     : absl::IsAborted(why)          ? "quorum replaced"
-                                                     : "metadata log failed",
-                     base::message(why));
-    spdlog::default_logger()->flush();
-    std::_Exit(EXIT_FAILURE);
+    exit_at_once(absl::IsFailedPrecondition(why) ? "metadata version not supported"
+                 : absl::IsAborted(why)          ? "quorum replaced"
+                                                 : "metadata log failed",
+                 why);
 }
 
 base::Result<std::unique_ptr<storage::Store>> open_store(const std::string& path) {
@@ -54,7 +57,7 @@ std::vector<std::unique_ptr<Local>> make_locals(io::Shards& shards, const Settin
 }  // namespace
 
 /// What lies on disk, and the threads. A step that validates files belongs in check_start() too.
-base::Status Node::Parts::open() {
+base::Status Node::Parts::open(io::Watchdog* watchdog) {
     RETURN_IF_ERROR(check_settings(settings));
     ASSIGN_OR_RETURN(access, Access::open(settings));
     ASSIGN_OR_RETURN(security, node_security(settings, *access));
@@ -63,6 +66,7 @@ base::Status Node::Parts::open() {
     ASSIGN_OR_RETURN(monitor, Monitor::start(settings, *access));
     ASSIGN_OR_RETURN(store, open_store(Directories::store_path(settings)));
     RETURN_IF_ERROR(open_member());
+    if (watchdog != nullptr) RETURN_IF_ERROR(recover_from_freezes(*watchdog));
     RETURN_IF_ERROR(directories->belong_to(member->cluster_id()));
     if (!settings.cluster.broker) return base::ok();
     ASSIGN_OR_RETURN(previous_epoch_, clean_stop(*store));
@@ -112,6 +116,15 @@ base::Status Node::Parts::open_member() {
     });
     monitor->watch(home(), member->service());
     return base::ok();
+}
+
+base::Status Node::Parts::recover_from_freezes(io::Watchdog& watchdog) {
+    return io::run_on(home(), [&] {
+        freeze_recovery = std::make_unique<FreezeRecovery>(
+            home(), watchdog, *registration,
+            [](const base::Status& why) { exit_at_once("can't listen after a freeze", why); });
+        return freeze_recovery->start();
+    });
 }
 
 base::Status Node::Parts::wait_until(const char* what, const std::function<bool()>& ready) {
@@ -282,18 +295,20 @@ Node::~Node() {
 }
 
 base::Result<std::unique_ptr<Node>> Node::start(const Settings& settings,
-                                                std::function<bool()> stopping) {
-    return start(settings, io::posix_disk(), std::move(stopping));
+                                                std::function<bool()> stopping,
+                                                io::Watchdog* watchdog) {
+    return start(settings, io::posix_disk(), std::move(stopping), watchdog);
 }
 
 base::Result<std::unique_ptr<Node>> Node::start(const Settings& settings,
                                                 std::shared_ptr<io::Disk> disk,
-                                                std::function<bool()> stopping) {
+                                                std::function<bool()> stopping,
+                                                io::Watchdog* watchdog) {
     // Debian's absl is built with its detection of deadlocks on; it would only cost time here.
     absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
     std::unique_ptr<Node> node(
         new Node(std::make_unique<Parts>(settings, std::move(disk), std::move(stopping))));
-    RETURN_IF_ERROR(node->parts_->open());
+    RETURN_IF_ERROR(node->parts_->open(watchdog));
     RETURN_IF_ERROR(node->parts_->listen());
     RETURN_IF_ERROR(node->parts_->join());
     node->parts_->monitor->enter(probes::Stage::serving);

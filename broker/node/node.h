@@ -9,7 +9,8 @@
 
 namespace io {
 class Disk;
-}
+class Watchdog;
+}  // namespace io
 
 namespace broker {
 
@@ -21,11 +22,14 @@ class Node {
     /// of the controllers is there; kCancelled as soon as `stopping` says so.
     /// kFailedPrecondition: the directory is in use, or belongs to another cluster or node, or an
     /// address can't be bound. kDataLoss: the metadata can't be read.
+    /// The process's watchdog, if it has one, must outlive the node.
     static base::Result<std::unique_ptr<Node>> start(const Settings&,
-                                                     std::function<bool()> stopping = never);
+                                                     std::function<bool()> stopping = never,
+                                                     io::Watchdog* = nullptr);
     /// On another disk than the real one; the store of the metadata stays on that.
     static base::Result<std::unique_ptr<Node>> start(const Settings&, std::shared_ptr<io::Disk>,
-                                                     std::function<bool()> stopping = never);
+                                                     std::function<bool()> stopping = never,
+                                                     io::Watchdog* = nullptr);
     /// Stops as stop() does.
     ~Node();
 

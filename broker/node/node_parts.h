@@ -11,6 +11,7 @@
 #include "broker/membership/cluster_member.h"
 #include "broker/membership/controller_link.h"
 #include "broker/membership/directories.h"
+#include "broker/membership/freeze_recovery.h"
 #include "broker/membership/health.h"
 #include "broker/membership/node_reporter.h"
 #include "broker/membership/registration.h"
@@ -84,7 +85,7 @@ class Node::Parts {
           memory(s.request_memory_bytes),
           usage(s.quota_windows) {}
 
-    base::Status open();
+    base::Status open(io::Watchdog*);
     base::Status join();
     base::Status listen();
     base::Status stop();
@@ -108,6 +109,7 @@ class Node::Parts {
     std::unique_ptr<ClusterMember> member;
     std::unique_ptr<ControllerLink> link;
     std::unique_ptr<Registration> registration;
+    std::unique_ptr<FreezeRecovery> freeze_recovery;  // null: there is no watchdog
     std::unique_ptr<NodeReporter> node_reporter;
     std::unique_ptr<io::Shards> shards;
     std::unique_ptr<replication::Partitions> partitions;
@@ -140,6 +142,7 @@ class Node::Parts {
 
   private:
     base::Status open_member();
+    base::Status recover_from_freezes(io::Watchdog&);
     base::Status open_broker();
     void open_coordinators();
     void open_share_leaders();

@@ -271,7 +271,9 @@ base::Status Node::Parts::stop() {
     monitor->let_go();
     if (shards) shards->stop();
     if (link) io::run_on(home(), [this] { link->stop(); });
+    if (freeze_recovery) io::run_on(home(), [this] { freeze_recovery->stop(); });
     if (member) member->stop();
+    freeze_recovery.reset();
     follower.reset();
     share_state.reset();
     transactions.reset();

@@ -226,13 +226,15 @@ struct Send {
     Common common;
     int32_t id = 0;
     int signal = 0;
+    bool to_watchdog = true;  // as well
     std::string done;
 
     base::Status run() const {
         ASSIGN_OR_RETURN(const BrokerFolder folder, directory.broker(id));
         ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(directory.absolute()));
         ASSIGN_OR_RETURN(const Process process, running(folder));
-        RETURN_IF_ERROR(local::send_signal(process, signal));
+        RETURN_IF_ERROR(to_watchdog ? local::send_signal_to_group(process, signal)
+                                    : local::send_signal(process, signal));
         constexpr std::chrono::seconds patience{10};
         const auto deadline = std::chrono::steady_clock::now() + patience;
         if ((signal == SIGKILL && !local::wait_until_gone(process, deadline)) ||
@@ -298,6 +300,10 @@ void add_send(CLI::App& local, Chosen& chosen, const std::string& name, int sign
     send->directory.add_option(*command);
     add_format_option(*command, send->common);
     command->add_option("ID", send->id, "The broker")->required()->check(at_least(0));
+    if (signal != SIGSTOP) return;
+    send->to_watchdog = false;
+    command->add_flag("--machine", send->to_watchdog,
+                      "Freeze its watchdog too, so that its connections stay open");
 }
 
 }  // namespace

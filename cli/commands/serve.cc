@@ -17,6 +17,8 @@
 #include "cli/terminal/signals.h"
 #include "config/listener_options.h"
 #include "io/descriptors.h"
+#include "io/host.h"
+#include "io/watchdog.h"
 
 namespace cli {
 namespace {
@@ -119,6 +121,20 @@ void restrict_new_files(const broker::Settings& settings) {
         ::umask(::umask(0) | S_IRWXO);
 }
 
+/// Null if this node has no peers, or the system does not support one.
+std::unique_ptr<io::Watchdog> start_watchdog(const broker::Settings& settings) {
+    constexpr int timeouts_per_session = 5;
+    const auto port = io::port_of(settings.cluster.listen);
+    if (!port || !settings.differences.applies(config::Difference::close_when_frozen))
+        return nullptr;
+    auto watchdog = io::Watchdog::start(
+        {.timeout = settings.cluster.session / timeouts_per_session, .peer_port = *port});
+    if (watchdog.ok()) return *std::move(watchdog);
+    spdlog::warn("no watchdog, so clients wait for their timeouts if this process freezes: {}",
+                 base::message(watchdog.status()));
+    return nullptr;
+}
+
 base::Status Serve::run() const {
     ignore_closed_pipes();
     log_to_stderr(log_level);
@@ -134,13 +150,15 @@ base::Status Serve::run() const {
     warn_of_rack(settings);
     warn_of_grpc(settings);
     warn_of_open_replication(settings);
-    Signals signals;  // before the node starts its threads
+    // Both before the node starts its threads.
+    Signals signals;
+    const auto watchdog = start_watchdog(settings);
     std::optional<int> signal;
     const auto stopping = [&] {
         if (!signal) signal = signals.wait(std::chrono::milliseconds(0));
         return signal.has_value();
     };
-    auto started = broker::Node::start(settings, stopping);
+    auto started = broker::Node::start(settings, stopping, watchdog.get());
     if (absl::IsCancelled(started.status())) {
         spdlog::info("{} (signal {})", base::message(started.status()), *signal);
         return base::ok();

@@ -341,7 +341,7 @@ std::vector<int32_t> stop_brokers(const std::vector<BrokerFolder>& folders, Dead
         if (!process) continue;
         // A process that has just ended is what is wanted: failures to signal don't matter.
         send_signal(*process, SIGTERM).IgnoreError();
-        send_signal(*process, SIGCONT).IgnoreError();
+        send_signal_to_group(*process, SIGCONT).IgnoreError();
         ending.emplace_back(folder.id(), *process);
     }
     // Before they end: who watches the files must not take it for a crash.

@@ -16,9 +16,11 @@
 #include <sstream>
 #include <thread>
 
+#include "absl/strings/numbers.h"
 #include "base/contains.h"
 #include "base/file.h"
 #include "io/descriptor.h"
+#include "io/watchdog.h"
 
 namespace cli::local {
 namespace {
@@ -31,6 +33,7 @@ std::string boot_id() {
 
 /// The parts of /proc/PID/stat that matter here: see proc(5).
 struct Stat {
+    std::string name;
     char state = '?';
     int64_t threads = 0;
     uint64_t start_ticks = 0;
@@ -51,8 +54,12 @@ std::optional<Stat> read_stat(pid_t pid) {
     // Fields 3, 20, 22 and 24 of the man page.
     constexpr size_t state = 0, threads = 17, start = 19, resident = 21;
     if (fields.size() <= resident) return std::nullopt;
-    return Stat{fields[state][0], std::stoll(fields[threads]), std::stoull(fields[start]),
-                std::stoll(fields[resident])};
+    const size_t name_start = text.find('(') + 1;
+    return Stat{.name = text.substr(name_start, name_end - name_start),
+                .state = fields[state][0],
+                .threads = std::stoll(fields[threads]),
+                .start_ticks = std::stoull(fields[start]),
+                .resident_pages = std::stoll(fields[resident])};
 }
 
 /// Threads stop one by one; /proc/PID/stat shows only the first.
@@ -73,6 +80,34 @@ io::Descriptor handle_of(const Process& process) {
     io::Descriptor handle(static_cast<int>(::syscall(SYS_pidfd_open, process.pid, 0)));
     if (handle.is_open() && Process::running(process.pid) != process) return io::Descriptor(-1);
     return handle;
+}
+
+bool wait_for_exit(const Process& process, std::chrono::steady_clock::time_point deadline) {
+    const io::Descriptor handle = handle_of(process);
+    if (!handle.is_open()) return true;
+    for (;;) {
+        const auto left = std::chrono::ceil<std::chrono::milliseconds>(
+            deadline - std::chrono::steady_clock::now());
+        pollfd ends{handle.get(), POLLIN, 0};
+        const int ready = poll(&ends, 1, static_cast<int>(std::max<int64_t>(0, left.count())));
+        if (ready > 0) return true;
+        if (ready == 0) return false;
+    }
+}
+
+/// The watchdog of a launched process that has ended. It ends too as soon as it is scheduled.
+std::optional<Process> orphaned_watchdog_of(const Process& ended) {
+    if (Process::running(ended.pid)) return std::nullopt;  // the number has been reused
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
+         entry.increment(error)) {
+        pid_t pid = 0;
+        if (!absl::SimpleAtoi(entry->path().filename().string(), &pid)) continue;
+        if (getpgid(pid) != ended.pid) continue;
+        if (const auto stat = read_stat(pid); stat && stat->name == io::Watchdog::kProcessName)
+            return Process::running(pid);
+    }
+    return std::nullopt;
 }
 
 /// In the child, between fork and exec: only async-signal-safe calls. Returns on failure only.
@@ -159,17 +194,17 @@ base::Status send_signal(const Process& process, int signal) {
                           std::strerror(errno));
 }
 
+base::Status send_signal_to_group(const Process& process, int signal) {
+    RETURN_IF_ERROR(send_signal(process, signal));
+    // It fails only if no other process is left in the group.
+    kill(-process.pid, signal);
+    return base::ok();
+}
+
 bool wait_until_gone(const Process& process, std::chrono::steady_clock::time_point deadline) {
-    const io::Descriptor handle = handle_of(process);
-    if (!handle.is_open()) return true;
-    for (;;) {
-        const auto left = std::chrono::ceil<std::chrono::milliseconds>(
-            deadline - std::chrono::steady_clock::now());
-        pollfd ends{handle.get(), POLLIN, 0};
-        const int ready = poll(&ends, 1, static_cast<int>(std::max<int64_t>(0, left.count())));
-        if (ready > 0) return true;
-        if (ready == 0) return false;
-    }
+    if (!wait_for_exit(process, deadline)) return false;
+    const auto watchdog = orphaned_watchdog_of(process);
+    return !watchdog || wait_for_exit(*watchdog, deadline);
 }
 
 bool wait_until_paused(const Process& process, std::chrono::steady_clock::time_point deadline) {

@@ -36,7 +36,9 @@ std::optional<Look> look(const Process& process);
 
 /// kNotFound if it is gone. Never hits a stranger: the number is held while the start is compared.
 base::Status send_signal(const Process& process, int signal);
-/// Whether it is gone by then.
+/// Also signals the rest of a launched process's group, such as a broker's watchdog.
+base::Status send_signal_to_group(const Process& process, int signal);
+/// Whether it is gone by then, and its watchdog too, which shares its files and ports.
 bool wait_until_gone(const Process& process, std::chrono::steady_clock::time_point deadline);
 /// Whether it is paused by then. Until it is, its threads go on, for as long as SIGSTOP has to wait
 /// for a processor.

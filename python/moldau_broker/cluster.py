@@ -87,9 +87,9 @@ class Cluster:
         It times out if cuts or pauses keep the broker from a majority of the controllers."""
         self._local("start", broker, _TIMEOUT)
 
-    def pause(self, broker: int) -> None:
-        """Freezes the broker. Its connections stay open."""
-        self._local("pause", broker)
+    def pause(self, broker: int, machine: bool = False) -> None:
+        """Freezes the broker's process. With `machine`, its connections stay open however long that lasts."""
+        self._local("pause", broker, *(["--machine"] if machine else []))
 
     def resume(self, broker: int) -> None:
         self._local("resume", broker)

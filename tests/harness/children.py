@@ -1,6 +1,8 @@
 """Child processes that cannot outlive their test or benchmark."""
 
 import contextlib
+import os
+import pathlib
 import subprocess
 import threading
 from collections.abc import Iterator, Sequence
@@ -21,3 +23,15 @@ def kill_after(process: subprocess.Popen[Any], seconds: float) -> Iterator[None]
         yield
     finally:
         timer.cancel()
+
+
+def watchdog_of(node_pid: int) -> int | None:
+    """The pid of a node's watchdog, as long as that holds the node's files and ports."""
+    for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            if os.getpgid(pid) != node_pid:
+                continue
+            name, fields = pathlib.Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rsplit(") ", 1)
+            if name.endswith("(moldau-watchdog") and fields[0] not in "ZX":
+                return pid
+    return None

@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Protocol, Self
 
 from tests.harness import folders, usage
-from tests.harness.children import spawn
+from tests.harness.children import spawn, watchdog_of
 from tests.harness.command import OK, moldau, version_of
 from tests.harness.links import Network
 from tests.harness.ports import controller_port
@@ -159,6 +159,7 @@ class Nodes:
         process = self.processes.pop(node)
         process.kill()
         process.wait()
+        until(lambda: watchdog_of(process.pid) is None, f"the watchdog of node {node} has ended")
 
     def end(self) -> None:
         """Kills all nodes, and keeps their files."""
@@ -166,12 +167,17 @@ class Nodes:
             self.kill(node)
 
     def pause(self, node: int) -> None:
+        """Freezes the node like a stalled machine: with its watchdog, so its connections stay open."""
+        self.pause_process(node)
+        os.killpg(self.pid(node), signal.SIGSTOP)
+
+    def pause_process(self, node: int) -> None:
         """Returns once all its threads have stopped."""
         self.processes[node].send_signal(signal.SIGSTOP)
         os.waitid(os.P_PID, self.pid(node), os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
     def resume(self, node: int) -> None:
-        self.processes[node].send_signal(signal.SIGCONT)
+        os.killpg(self.pid(node), signal.SIGCONT)
 
     def stop_one(self, node: int, seconds: float = STOP_SECONDS) -> int:
         """Shuts a node down cleanly, and returns its exit code."""

@@ -37,8 +37,16 @@ def killed(trial: Trial) -> None:
 
 
 def frozen(trial: Trial) -> None:
+    freeze(trial, trial.cluster.pause)
+
+
+def frozen_process(trial: Trial) -> None:
+    freeze(trial, trial.cluster.pause_process)
+
+
+def freeze(trial: Trial, pause: Callable[[int], None]) -> None:
     begin(trial, f"freezing broker {VICTIM}")
-    trial.cluster.pause(VICTIM)
+    pause(VICTIM)
     trial.hold()
     if trial.pace.waits_for_bystanders:
         trial.expect_progress()
@@ -127,6 +135,7 @@ class Event(NamedTuple):
 EVENTS = {
     "killed": Event(killed),
     "frozen": Event(frozen),
+    "frozen-process": Event(frozen_process),
     "cut-off": Event(cut_off, needs_network=True),
     "restarted": Event(restarted),
     "no-controller": Event(no_controller, affected=(), healthy=(*DEFAULT_ROLES, *NEW_CONSUMERS)),

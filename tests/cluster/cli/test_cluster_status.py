@@ -29,7 +29,7 @@ def test_brokers_that_do_not_answer_are_named(three):
     assert status(three, code=OK).err == ""
     silent = next(b for b in ALL if b != leader(three))
     asked = [b for b in ALL if b != silent]
-    three.local("pause", silent)
+    three.local("pause", silent, "--machine")
     # Whether it is named on the command line, or in service as the others say.
     for to in (ALL, asked, asked[:1]):
         answer = status(three, to=to, code=ERROR)

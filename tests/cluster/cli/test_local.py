@@ -303,7 +303,7 @@ def test_a_start_that_times_out_names_cuts_and_pauses(three):
     three.start()
     three.local("kill", 0)
     three.local("cut", 0, 1)
-    three.local("pause", 2)
+    three.local("pause", 2, "--machine")
     note, error = three.local("start", 0, "--timeout", 0.2, code=TIMEOUT).err.splitlines()[:2]
     for cause in "cut off from broker 1", "moldau local heal --dir", "broker 2 is paused", "moldau local resume 2":
         assert cause in note and cause in error

@@ -350,7 +350,7 @@ def test_a_leader_that_is_lost_midway_is_named(cluster):
 
 def test_a_frozen_broker_is_waited_for_only_until_it_is_fenced(three):
     three.start()
-    three.local("pause", 1)
+    three.local("pause", 1, "--machine")
     try:
         three("transaction", "list", "--timeout", 25)  # connects to every broker
     finally:
@@ -363,7 +363,7 @@ def test_a_frozen_coordinator_is_left_for_its_successor(three):
     three("group", "seek", "a", "frozen", "--to", "beginning")
     partitions = three("topic", "describe", "__consumer_offsets", "-o", "json").json[0]["partitions"]
     coordinator = partitions[ord("a") % len(partitions)]["leader"]  # Java's hash code of the group id
-    three.local("pause", coordinator)
+    three.local("pause", coordinator, "--machine")
     try:
         [group] = three("group", "describe", "a", "-o", "json", to=(coordinator + 1) % 3).json
         assert group["partitions"][0]["committed"] == 0

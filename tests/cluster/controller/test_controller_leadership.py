@@ -45,7 +45,7 @@ def test_leadership_of_the_controllers_is_handed_over_and_back(three):
 def test_a_topic_is_created_although_the_active_controller_has_just_frozen(three):
     three.start()
     frozen, _ = leader(three)
-    three.local("pause", frozen)
+    three.local("pause", frozen, "--machine")
     try:
         three("topic", "create", "meanwhile", "--replication-factor", 1, "--timeout", 20, to=others(frozen)[0])
     finally:

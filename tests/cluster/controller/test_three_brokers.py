@@ -164,7 +164,7 @@ def test_a_paused_broker_is_fenced_until_it_goes_on(three):
     three.start()
     paused = others(leader(three)[0])[0]
     asked = others(paused)[0]
-    three.local("pause", paused)
+    three.local("pause", paused, "--machine")
     wait_until_fenced(three, paused, to=asked)
     # The first of several brokers does not answer, the next one does.
     both = f"{three.address(paused)},{three.address(asked)}"

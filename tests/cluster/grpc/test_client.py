@@ -41,17 +41,17 @@ def test_a_million_records_arrive_once_and_in_order_though_their_leader_dies(thr
     pid = three.broker(follower)["pid"]
 
     # While that follower is stopped nothing is acknowledged, so the client sends only the first records.
-    os.kill(pid, signal.SIGSTOP)
+    os.killpg(pid, signal.SIGSTOP)
     try:
         with subprocess.Popen([built / "million", grpc_addresses(three, others(follower))],
                               stdout=subprocess.PIPE, text=True) as program:
             wait_until(lambda: any(segment.stat().st_size for segment in log.glob("*.log")),
                        "the first records have arrived")
             three.local("kill", partition_leader)
-            os.kill(pid, signal.SIGCONT)
+            os.killpg(pid, signal.SIGCONT)
             output, _ = program.communicate(timeout=TIMEOUT_SECONDS)
     finally:
-        os.kill(pid, signal.SIGCONT)
+        os.killpg(pid, signal.SIGCONT)
     assert (program.returncode, output) == (0, "a million records, once each and in order\n")
 
 
@@ -117,7 +117,7 @@ def test_a_program_leaves_its_bootstrap_broker_when_that_is_isolated(three, buil
             order(orders[:30])
             wait_until(lambda: len(invoices()) >= 30, "the first orders have an invoice")
             if fault == "pause":
-                three.local("pause", 0)
+                three.local("pause", 0, "--machine")
             else:
                 for other in others(0):
                     three.local("cut", 0, other)

@@ -66,7 +66,7 @@ def test_records_arrive_once_and_in_order_though_their_leader_dies(three):
         three.local("kill", leader)
         three.local("resume", follower)
 
-    three.local("pause", follower)
+    three.local("pause", follower, "--machine")
     killer = threading.Thread(target=kill_leader)
     killer.start()
     with moldau.Producer(brokers, tls=tls) as producer:
@@ -88,7 +88,7 @@ def cut_off(cluster, broker):
 
 @contextlib.contextmanager
 def frozen(cluster, broker):
-    cluster.local("pause", broker)
+    cluster.local("pause", broker, "--machine")
     try:
         yield
     finally:

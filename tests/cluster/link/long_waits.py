@@ -74,7 +74,7 @@ def test_a_frozen_source_is_not_caught_up_with(source: Cluster, destination: Clu
     """The last test of this file, as the source may fence itself when it wakes up."""
     source("topic", "create", "frozen", "-p", 1)
     create_link(destination, "frozen", source.address(), "frozen", "--wait")
-    source.local("pause", 0)
+    source.local("pause", 0, "--machine")
     try:
         wait_until(lambda: (link_status(destination, "frozen")["lag_ms"] or 0) > 1000, "the lag grows")
         assert not link_status(destination, "frozen")["caught_up"]

@@ -247,7 +247,7 @@ def test_nothing_is_green_without_a_majority_or_without_the_broker(console):
         browser.await_text("in sync")
         assert green(browser) > 0
         for broker in (1, 2):
-            console.local("pause", broker)
+            console.local("pause", broker, "--machine")
         try:
             browser.await_text(banner)
             assert green(browser) == 0

@@ -46,7 +46,7 @@ def test_a_broker_that_stops_is_not_ready(three):
     three.start()
     wait_until(lambda: ready(three), "it is ready")
     for broker in ALL[1:]:
-        three.local("pause", broker)  # so that nobody takes its leaderships, for which it waits
+        three.local("pause", broker, "--machine")  # so that nobody takes its leaderships, for which it waits
     os.kill(three.broker()["pid"], signal.SIGTERM)
     wait_until(lambda: "shutting down" in get(three, "/readyz")[1], "it says that it stops")
     assert get(three, "/livez")[0] == 200

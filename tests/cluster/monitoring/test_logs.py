@@ -53,7 +53,7 @@ def test_a_broker_that_hung_logs_its_lost_session(three):
     three.start()
     hung = others(leader(three)[0])[0]
     observer = others(hung)[0]
-    three.local("pause", hung)
+    three.local("pause", hung, "--machine")
     wait_until_fenced(three, hung, to=observer)
     three.local("resume", hung)
     log = three.folder / f"broker-{hung}/broker.log"

@@ -41,7 +41,7 @@ def dark(loaded):
     """All nodes are down: 0 and 1 are killed, and 2 is frozen, so that connections to it are not refused."""
     pids = [row["pid"] for row in loaded.status()]
     for pid in pids:
-        os.kill(pid, signal.SIGSTOP)
+        os.killpg(pid, signal.SIGSTOP)
     try:
         for broker in (0, 1):
             loaded.local("kill", broker)

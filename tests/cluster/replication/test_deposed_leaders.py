@@ -51,7 +51,7 @@ def test_what_others_have_is_not_past_the_end(replicated, of_the_controller):
         leader = leaders_by(replicated, living)[partition]
         return (leader,) if leader not in (stopped, -1) else None
 
-    replicated.local("pause", stopped)
+    replicated.local("pause", stopped, "--machine")
     leader, = wait_until(led_by_another, "another leads")
     end = wait_until(lambda: end_of_more(replicated, leader, partition), "more is written")
 

@@ -66,7 +66,7 @@ def test_librdkafka_leaves_a_frozen_leader(replicated):
 
     wait_until(delivers_to_the_frozen_partition, "it delivers")
     assert producer.flush(60) == 0
-    replicated.local("pause", frozen)
+    replicated.local("pause", frozen, "--machine")
     delivered.clear()
     wait_until(delivers_to_the_frozen_partition, "it delivers to the new leader")
     assert not failed
@@ -83,7 +83,7 @@ def test_only_librdkafka_connections_that_named_the_frozen_leader_close(replicat
     member.call(Body("Heartbeat", 0).string("group").i32(1).string("member"))
     for connection in [*named, member, other_client]:
         assert metadata(connection, TOPIC) == [0]
-    replicated.local("pause", frozen)
+    replicated.local("pause", frozen, "--machine")
     assert all(connection.closed() for connection in named)
     wait_until_replaced(replicated, frozen)
     assert produce(other_client, TOPIC, batch(b"x"), partition=mine) == (0, 0)
@@ -97,7 +97,7 @@ def test_a_connection_that_never_asked_closes_only_if_it_uses_an_affected_topic(
     frozen, living, mine = one_that_hangs(replicated)
     with as_librdkafka(replicated.connect(living)) as connection:
         create_on(connection, "elsewhere", [living])
-        replicated.local("pause", frozen)
+        replicated.local("pause", frozen, "--machine")
         wait_until_replaced(replicated, frozen)
         assert produce(connection, "elsewhere", batch(b"x")) == (0, 0)
         wait_until(lambda: produce(connection, TOPIC, batch(b"x"), partition=mine)[0] == NOT_LEADER,
@@ -112,7 +112,7 @@ def test_the_option_keeps_librdkafka_connections_open(three):
     frozen, living, mine = one_that_hangs(three)
     with as_librdkafka(three.connect(living)) as connection:
         assert metadata(connection, TOPIC) == [0]
-        three.local("pause", frozen)
+        three.local("pause", frozen, "--machine")
         wait_until_replaced(three, frozen)
         assert produce(connection, TOPIC, batch(b"x"), partition=mine) == (0, 0)
     three.local("resume", frozen)
@@ -123,7 +123,7 @@ def test_every_produce_is_answered_and_only_acknowledged_ones_are_stored(replica
     frozen, living, mine = one_that_hangs(replicated)
     with as_librdkafka(replicated.connect(living)) as connection:
         assert metadata(connection, TOPIC) == [0]
-        replicated.local("pause", frozen)
+        replicated.local("pause", frozen, "--machine")
         # The first waits until the frozen broker is out of the in-sync replicas.
         count = 0
         try:
@@ -145,7 +145,7 @@ def test_records_without_acks_are_stored_whatever_happens_to_the_connection(repl
     with as_librdkafka(replicated.connect(living)) as early, as_librdkafka(replicated.connect(living)) as late:
         early.send(unacknowledged)
         assert metadata(early, TOPIC) == metadata(late, TOPIC) == [0]
-        replicated.local("pause", frozen)
+        replicated.local("pause", frozen, "--machine")
         assert late.closed()
         late.send(unacknowledged)
         early.send(unacknowledged)
@@ -156,7 +156,7 @@ def test_records_without_acks_are_stored_whatever_happens_to_the_connection(repl
 def test_a_waiting_fetch_is_answered_with_nothing_lost(replicated):
     frozen, living, mine = one_that_hangs(replicated)
     with as_librdkafka(replicated.connect(living)) as connection:
-        replicated.local("pause", frozen)
+        replicated.local("pause", frozen, "--machine")
         with pytest.raises(ConnectionError):
             while True:
                 connection.send(request(fetch_body(TOPIC, 0, partition=mine, wait_ms=300), 7))

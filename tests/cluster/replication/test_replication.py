@@ -72,7 +72,7 @@ def test_with_too_few_in_sync_acks_all_is_refused_and_goes_on_later(replicated):
     replicated.produce(TOPIC, values("before"))
     kept = 0
     for broker in (1, 2):
-        replicated.local("pause", broker)
+        replicated.local("pause", broker, "--machine")
     refused = replicated.run("produce", TOPIC, "--timeout", 6, stdin="lost\n", to=kept)
     assert refused.code in (ERROR, TIMEOUT), refused
     for broker in (1, 2):

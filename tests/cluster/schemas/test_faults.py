@@ -34,7 +34,7 @@ def test_a_leader_that_was_frozen_neither_serves_nor_extends_its_old_state(three
     reader, writer = SchemaApi(three, frozen), SchemaApi(three, frozen)
     assert reader("GET", "/subjects") == writer("GET", "/subjects") == (200, ["deleted"])
 
-    three.local("pause", frozen)
+    three.local("pause", frozen, "--machine")
     wait_for_new_leader(three, frozen, to=others(frozen)[0])
     assert living.register("meanwhile", 2) == 2
     assert living("DELETE", "/subjects/deleted")[0] == 200

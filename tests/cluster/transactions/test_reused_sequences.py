@@ -39,7 +39,7 @@ def test_a_transaction_after_an_abort_keeps_its_records(three, caplog):
     assert writer.flush(TIMEOUT_SECONDS) == 0
 
     # The leader appends the record, but can't acknowledge it.
-    three.local("pause", 1)
+    three.local("pause", 1, "--machine")
     writer.produce(TOPIC, "aborted while waiting for a retry")
 
     def waits_for_retry():
