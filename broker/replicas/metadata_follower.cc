@@ -1,13 +1,13 @@
 #include "broker/replicas/metadata_follower.h"
 
 #include <algorithm>
-#include <atomic>
 
 #include "broker/replicas/assignments.h"
 #include "broker/shard/local.h"
 #include "broker/shard/topic_rules.h"
 #include "config/view.h"
 #include "groups/coordinators.h"
+#include "io/barrier.h"
 #include "io/shard.h"
 #include "metadata/config_notes.h"
 #include "metadata/internal_topics.h"
@@ -23,23 +23,6 @@ namespace {
 constexpr std::chrono::seconds kOpenAgainAfter{2};
 /// From an image's arrival, so that those which queue up behind a broker that hangs share it.
 constexpr base::InstantMs kHandoverTimeoutMs = 1000;
-
-/// Calls `all_done` on `home` after `count` arrivals, which come from any shard.
-class Barrier {
-  public:
-    Barrier(io::Shard& home, size_t count, base::Function<void()> all_done)
-        : home_(home), left_(count), all_done_(std::move(all_done)) {
-        if (count == 0) home_.post(std::move(all_done_));
-    }
-    void arrive() {
-        if (left_.fetch_sub(1, std::memory_order_acq_rel) == 1) home_.post(std::move(all_done_));
-    }
-
-  private:
-    io::Shard& home_;
-    std::atomic<size_t> left_;
-    base::Function<void()> all_done_;
-};
 
 /// An undeletion that follows its deletion within one delta matters only if it renames the topic.
 bool has_undeletion(const metadata::Delta& delta, const metadata::Image& image) {
@@ -179,7 +162,7 @@ void MetadataFollower::reassign(const metadata::Image& image,
             id, assignment(image, configs, *topic, *p, settings_.id));
         ++count;
     }
-    const auto all = std::make_shared<Barrier>(home_, count, std::move(done));
+    const auto all = std::make_shared<io::Barrier>(home_, count, std::move(done));
     for (auto& [shard, told] : by_shard)
         shard->post([this, all, handover_deadline, told = std::move(told)] {
             for (const auto& [id, to] : told)
@@ -228,7 +211,7 @@ void MetadataFollower::open_partitions() {
         }
     }
     const size_t steps = open.size() + locals_.size() + 1;
-    auto all = std::make_shared<Barrier>(home_, steps, [this] { show(); });
+    auto all = std::make_shared<io::Barrier>(home_, steps, [this] { show(); });
     reassign(*change.image, changed, change.handover_deadline, [all] { all->arrive(); });
     for (auto& local : locals_)
         local->shard.post([&to = *local, all, image = change.image] {
@@ -298,7 +281,7 @@ void MetadataFollower::open_again() {
 
 /// Every shard answers from the new image from here on. All know it already.
 void MetadataFollower::show() {
-    auto all = std::make_shared<Barrier>(home_, locals_.size(), [this] { settle(); });
+    auto all = std::make_shared<io::Barrier>(home_, locals_.size(), [this] { settle(); });
     const bool fewer = !changes_.front().delta->removed_topics().empty();
     for (auto& local : locals_)
         local->shard.post([&to = *local, all, fewer, image = changes_.front().image] {
