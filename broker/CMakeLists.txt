@@ -77,6 +77,7 @@ moldau_library(broker
         metrics/of_registry.cc rpc/broker_fetch.cc
         registry/caller.cc registry/listener.cc registry/logins.cc registry/replayer.cc registry/service.cc
         registry/topic_log.cc registry/worker.cc registry/writer.cc
+        peers/share_drain_calls.cc replicas/share_drain_gate.cc
         replicas/deleted_space.cc replicas/load_reporter.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
         rpc/consumer_member.cc rpc/donors.cc rpc/member_broker.cc rpc/share_member.cc
@@ -104,6 +105,7 @@ moldau_test(broker_test
         network/graceful_close_test.cc network/idle_heap_test.cc
         peers/transaction_calls_test.cc
         replicas/assignments_test.cc replicas/awaited_elections_test.cc replicas/metadata_follower_test.cc
+        replicas/share_drain_gate_test.cc
         replicas/deleted_space_test.cc replicas/throttles_test.cc replicas/traffic_rates_test.cc
         requests/cluster_view_test.cc requests/frames_test.cc requests/leader_view_test.cc requests/lost_leaders_test.cc
         requests/markers_test.cc requests/pipeline_test.cc requests/produce_routing_test.cc

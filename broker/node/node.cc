@@ -9,6 +9,7 @@
 #include "broker/membership/clean_stop.h"
 #include "broker/membership/node_security.h"
 #include "broker/node/node_parts.h"
+#include "broker/peers/share_drain_calls.h"
 #include "controller/quorum/sealed.h"
 #include "io/host.h"
 #include "io/posix_disk.h"
@@ -261,6 +262,16 @@ void Node::Parts::open_share_leaders() {
                                              *share_environment},
         share::Sessions::Options{static_cast<size_t>(max_sessions), settings.single_endpoint});
     services->share_leaders = share_leaders.get();
+    share_drain_gate = std::make_unique<ShareDrainGate>(
+        settings.id, home(),
+        [this](base::BrokerId leader, const share::Moves& moves, base::Function<void()> done) {
+            if (leader == settings.id) return share_leaders->drain(home(), moves, std::move(done));
+            rpc::call_share_drain(*forwarder, home(), leader, moves, ShareDrainGate::timeout,
+                                  std::move(done));
+        },
+        [this](metadata::ImagePtr image, ShareDrainGate::DeltaPtr delta) {
+            follower->take(std::move(image), std::move(delta));
+        });
 }
 
 void Node::Parts::connect_replicas() {

@@ -27,6 +27,7 @@
 #include "broker/replicas/isr_changes.h"
 #include "broker/replicas/load_reporter.h"
 #include "broker/replicas/metadata_follower.h"
+#include "broker/replicas/share_drain_gate.h"
 #include "broker/replicas/throttles.h"
 #include "broker/requests/lost_leaders.h"
 #include "broker/requests/schema_validator.h"
@@ -127,6 +128,7 @@ class Node::Parts {
     std::unique_ptr<Services> services;
     std::unique_ptr<rpc::ShareEnvironment> share_environment;
     std::unique_ptr<share::Leaders> share_leaders;
+    std::unique_ptr<ShareDrainGate> share_drain_gate;  // on the home shard
     std::unique_ptr<schemas::TopicLog> registry_log;
     std::unique_ptr<schemas::Service> registry;
     std::unique_ptr<SchemaValidator> schema_validator;

@@ -138,7 +138,7 @@ base::Status Node::Parts::join() {
         partitions->limit_set_aside(set_aside_options(image, settings.id, settings.static_configs));
         producer_ids->follow_range(image->next_producer_id());
         partitions->set_move_options(move_options(*image, settings));
-        follower->take(image, delta);
+        share_drain_gate->submit(image, delta);
         if (throttled.take(*image, *delta) && replicates_) streams.set_throttles(throttled.now());
         partitions->clean(cleaning_options(*image, settings.id, settings.static_configs));
     });
@@ -221,6 +221,7 @@ base::Status Node::Parts::stop_broker() {
         });
     });
     member->set_serving(false);
+    io::run_on(home(), [this] { share_drain_gate->stop(); });
     // Who waits is answered while there are connections.
     io::run_on(home(), [this] { follower->elections().stop(); });
     if (others && settings.differences.applies(config::Difference::close_before_shutdown))

@@ -23,6 +23,7 @@ enum class Method : uint8_t {
     produce,
     fetch,
     add_to_transaction,
+    drain_share_partitions,
     metadata,
     init_producer_id,
     list_offsets,

@@ -61,12 +61,13 @@ using RawKafkaMethods = v1::Broker::WithRawCallbackMethod_Metadata<
                 v1::Broker::WithRawCallbackMethod_EndTransaction<
                     v1::Broker::WithRawCallbackMethod_CreateTopic<
                         v1::Broker::WithRawCallbackMethod_DeleteTopic<RawLeaveGroup>>>>>>>>>;
+using RawShareMethods = v1::Broker::WithRawCallbackMethod_ShareState<
+    v1::Broker::WithRawCallbackMethod_DrainSharePartitions<RawKafkaMethods>>;
 using RawMethods = v1::Broker::WithRawCallbackMethod_Produce<
     v1::Broker::WithRawCallbackMethod_Fetch<v1::Broker::WithRawCallbackMethod_ProduceStream<
         v1::Broker::WithRawCallbackMethod_FetchStream<v1::Broker::WithRawCallbackMethod_Relay<
             v1::Broker::WithRawCallbackMethod_AddToTransaction<
-                v1::Broker::WithRawCallbackMethod_WriteMarkers<
-                    v1::Broker::WithRawCallbackMethod_ShareState<RawKafkaMethods>>>>>>>>;
+                v1::Broker::WithRawCallbackMethod_WriteMarkers<RawShareMethods>>>>>>>;
 
 /// The messages are taken as bytes: what can't be read is refused in our words, and what is large
 /// is not copied more often than need be.
@@ -153,6 +154,12 @@ class Service::Methods final : public RawMethods {
     WriteReactor* ShareState(grpc::CallbackServerContext* context,
                              const grpc::ByteBuffer* request) override {
         return admit(state_.coordination, *context, answer_share_state, *request);
+    }
+    UnaryReactor* DrainSharePartitions(grpc::CallbackServerContext* context,
+                                       const grpc::ByteBuffer* request,
+                                       grpc::ByteBuffer* reply) override {
+        return admit(state_.coordination, *context, answer_one, Method::drain_share_partitions,
+                     *request, *reply);
     }
 
   private:

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "broker/peers/forwarder.h"
+#include "broker/peers/share_drain_calls.h"
 #include "broker/peers/transaction_calls.h"
 #include "broker/requests/transaction_links.h"
 #include "broker/rpc/fetch.h"
@@ -13,6 +14,7 @@
 #include "broker/rpc/reply_memory.h"
 #include "broker/rpc/server_call.h"
 #include "io/transport/convert.h"
+#include "share/leader/leaders.h"
 
 namespace broker::rpc {
 
@@ -48,6 +50,31 @@ class AddToTransaction final : public Operation,
 
     Host& host_;
     const AddPartitionRequest request_;
+    Done done_;
+};
+
+/// Serves a DrainSharePartitions call from another broker. The caller bounds the wait.
+class DrainSharePartitions final : public Operation,
+                                   public std::enable_shared_from_this<DrainSharePartitions> {
+  public:
+    DrainSharePartitions(Host& host, share::Moves moves) : host_(host), moves_(std::move(moves)) {}
+
+    void run(Done done) override {
+        done_ = std::move(done);
+        host_.services.share_leaders->drain(host_.local.shard, moves_,
+                                            [self = shared_from_this()] { self->finish(); });
+    }
+    void cancel() override { done_ = nullptr; }
+
+  private:
+    void finish() {
+        if (auto done = std::exchange(done_, nullptr))
+            done({.status = base::ok(),
+                  .reply = std::make_shared<grpc::ByteBuffer>(transport::to_grpc(std::string()))});
+    }
+
+    Host& host_;
+    const share::Moves moves_;
     Done done_;
 };
 
@@ -100,6 +127,10 @@ base::Result<std::shared_ptr<Operation>> operation(Method method, Host& host, co
         case Method::add_to_transaction: {
             ASSIGN_OR_RETURN(auto question, read_add_partition_request(message->bytes));
             return std::make_shared<AddToTransaction>(host, std::move(question));
+        }
+        case Method::drain_share_partitions: {
+            ASSIGN_OR_RETURN(auto moves, read_share_drain_request(message->bytes));
+            return std::make_shared<DrainSharePartitions>(host, std::move(moves));
         }
         default: {
             ASSIGN_OR_RETURN(auto question, kafka_question(method, host, message->bytes));

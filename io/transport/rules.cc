@@ -23,6 +23,7 @@ constexpr Rule kRules[] = {
     {"/moldau.broker.v1.Broker/AddToTransaction", Audience::nodes},
     {"/moldau.broker.v1.Broker/CreateTopic", Audience::clients},
     {"/moldau.broker.v1.Broker/DeleteTopic", Audience::clients},
+    {"/moldau.broker.v1.Broker/DrainSharePartitions", Audience::nodes},
     {"/moldau.broker.v1.Broker/EndTransaction", Audience::clients},
     {"/moldau.broker.v1.Broker/Fetch", Audience::clients},
     {"/moldau.broker.v1.Broker/FetchStream", Audience::clients},

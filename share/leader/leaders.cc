@@ -1,8 +1,10 @@
 #include "share/leader/leaders.h"
 
+#include <algorithm>
 #include <chrono>
 
 #include "absl/hash/hash.h"
+#include "io/barrier.h"
 #include "replication/partitions.h"
 
 namespace share {
@@ -60,6 +62,40 @@ void Leaders::added_to_session(Key key) {
     });
 }
 
+void Leaders::drain(io::Shard& from, const Moves& moves, base::Function<void()> done) {
+    std::vector<Moves> by_shard(locals_.size());
+    for (const auto& move : moves)
+        by_shard[dependencies_.partitions.home(move.first).index()].insert(move);
+    const auto all = std::make_shared<io::Barrier>(from, locals_.size(), std::move(done));
+    for (size_t i = 0; i < locals_.size(); ++i)
+        locals_[i]->shard.run([this, i, all, own = std::move(by_shard[i])]() mutable {
+            drain_shard(*locals_[i], std::move(own), [all] { all->arrive(); });
+        });
+}
+
+void Leaders::drain_shard(Local& local, Moves moves, base::Function<void()> done) {
+    if (local.stopped) return done();
+    remove_applied(moves);
+    for (const auto& [id, epoch] : moves) local.moves[id] = std::max(local.moves[id], epoch);
+    schedule_maintenance(local);
+
+    std::vector<ServedPartition*> draining;
+    for (const auto& [key, served] : local.partitions)
+        if (moves.contains(key.partition)) draining.push_back(served.get());
+    const auto all = std::make_shared<io::Barrier>(local.shard, draining.size(), std::move(done));
+    for (ServedPartition* served : draining) {
+        served->stop_acquiring();
+        served->when_drained([all] { all->arrive(); });
+    }
+}
+
+void Leaders::remove_applied(Moves& moves) {
+    std::erase_if(moves, [this](const auto& move) {
+        const auto partition = dependencies_.partitions.find(move.first);
+        return !partition.ok() || (*partition)->leader_epoch() >= move.second;
+    });
+}
+
 Leaders::Local& Leaders::local_of(const Key& key) {
     return *locals_[dependencies_.partitions.home(key.partition).index()];
 }
@@ -84,6 +120,9 @@ kafka::Outcome<std::shared_ptr<ServedPartition>> Leaders::open(const Key& key) {
     Local& local = local_of(key);
     auto served = std::make_shared<ServedPartition>(dependencies_, local.counts, key, **partition);
     local.partitions.insert_or_assign(key, served);
+    if (const auto move = local.moves.find(key.partition);
+        move != local.moves.end() && (*partition)->leader_epoch() < move->second)
+        served->stop_acquiring();
     served->load();
     schedule_maintenance(local);
     return served;
@@ -108,7 +147,9 @@ void Leaders::maintain(Local& local) {
     for (const SessionView& ended : local.sessions.expire(local.shard.now())) release(ended);
     for (const auto& [key, served] : local.partitions) served->maintain();
     absl::erase_if(local.partitions, [](const auto& entry) { return entry.second->replaceable(); });
-    if (!local.partitions.empty() || local.sessions.size() > 0) schedule_maintenance(local);
+    remove_applied(local.moves);
+    if (!local.partitions.empty() || !local.moves.empty() || local.sessions.size() > 0)
+        schedule_maintenance(local);
 }
 
 LeaderStats Leaders::stats(const io::Shard& shard, size_t max_lags) const {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "share/leader/moves.h"
 #include "share/leader/served_partition.h"
 #include "share/leader/sessions.h"
 #include "share/leader/stats.h"
@@ -31,6 +32,10 @@ class Leaders {
     void close_connection(ConnectionId);
     /// Loads the share partition, or else validates it: see ServedPartition::validate().
     void added_to_session(Key);
+    /// Stops acquiring records of these partitions until this broker has applied their moves.
+    /// `done` runs on `from` once all their acquired records are durably acknowledged or released,
+    /// or the moves are applied. Calls may be repeated, and may come late.
+    void drain(io::Shard& from, const Moves&, base::Function<void()> done);
 
     // On the shard of the key's topic partition:
 
@@ -56,6 +61,7 @@ class Leaders {
         io::Shard& shard;
         Sessions sessions;
         absl::flat_hash_map<Key, std::shared_ptr<ServedPartition>> partitions;
+        Moves moves;  // of drain(); maintain() removes those that are applied
         GroupCounts counts;
         std::unique_ptr<io::Timer> timer;  // while there is anything to maintain
         bool stopped = false;
@@ -65,6 +71,8 @@ class Leaders {
     /// Null unless it is cached and usable.
     std::shared_ptr<ServedPartition> find(const Key&);
     kafka::Outcome<replication::Partition*> led_partition(const Key&);
+    void drain_shard(Local&, Moves, base::Function<void()> done);
+    void remove_applied(Moves&);
     void schedule_maintenance(Local&);
     void maintain(Local&);
 

@@ -74,6 +74,15 @@ class ShareLeaders : public testing::Test {
                             [this](const kafka::Error& error) { results.push_back(error.code); });
         shards.settle();
     }
+    void drain(base::LeaderEpoch next_epoch) {
+        leaders.drain(shards.at(0), {{key.partition, next_epoch}}, [this] { ++drained; });
+        shards.settle();
+    }
+    /// Broker 1 leads in that epoch.
+    void move_away(base::LeaderEpoch epoch) {
+        log().assign(replication::testing::assigned(epoch, epoch, {0, 1}, {1, 0}));
+        shards.settle();
+    }
     void pass(base::InstantMs ms) {
         for (; ms > 0; ms -= 100) {
             shards.pass(std::chrono::milliseconds(100));
@@ -112,6 +121,7 @@ class ShareLeaders : public testing::Test {
     Leaders leaders{{shards, partitions, state, environment}, {}};
     std::shared_ptr<Waiter> waiter;
     bool woken = false;
+    int drained = 0;
     Fetched fetched;
     std::vector<kafka::ErrorCode> results;
 };
@@ -220,11 +230,61 @@ TEST_F(ShareLeaders, LocksSurviveANewEpochButNotAnotherLeader) {
     EXPECT_EQ(fetch("b"), "");
     state.holds_writes = true;
     acknowledge("a", {0, 0, accept});
-    log().assign(replication::testing::assigned(2, 2, {0, 1}, {1, 0}));
-    shards.settle();
+    move_away(2);
     EXPECT_TRUE(woken);
     EXPECT_THAT(results, testing::ElementsAre(not_leader_or_follower));
     EXPECT_EQ(fetch("b"), "NOT_LEADER_OR_FOLLOWER");
+}
+
+TEST_F(ShareLeaders, ADrainEndsOnceAllAcknowledgementsAreDurable) {
+    append({"0", "1"});
+    fetch("a");
+    drain(1);
+    drain(1);
+    append({"2"});
+    acknowledge("a", {0, 0, release});
+    EXPECT_EQ(fetch("b"), "") << "neither released nor new records are acquired";
+    state.holds_writes = true;
+    acknowledge("a", {1, 1, accept});
+    EXPECT_EQ(drained, 0);
+    state.held_writes.front()({});
+    shards.settle();
+    EXPECT_EQ(drained, 2);
+    EXPECT_THAT(results, testing::ElementsAre(none, none));
+    EXPECT_FALSE(woken);
+    move_away(1);
+    EXPECT_TRUE(woken);
+}
+
+TEST_F(ShareLeaders, ADrainEndsWhenTheLeaderMoves) {
+    append({"0"});
+    fetch("a");
+    drain(1);
+    move_away(1);
+    pass(1000);
+    EXPECT_EQ(drained, 1);
+}
+
+TEST_F(ShareLeaders, APartitionThatIsLoadedDuringADrainDeliversOnceItsLeaderIsBack) {
+    append({"0"});
+    drain(1);
+    EXPECT_EQ(drained, 1);
+    pass(1000);
+    EXPECT_EQ(fetch("a"), "");
+    move_away(1);
+    log().assign(replication::testing::led_alone(2));
+    shards.settle();
+    EXPECT_EQ(fetch("a"), "0-0x1");
+}
+
+TEST_F(ShareLeaders, ALateDrainHasNoEffect) {
+    log().assign(replication::testing::led_alone(2));
+    append({"0"});
+    fetch("a");
+    drain(1);
+    EXPECT_EQ(drained, 1);
+    append({"1"});
+    EXPECT_EQ(fetch("a"), "1-1x1");
 }
 
 // KAFKA-20505

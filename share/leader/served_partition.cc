@@ -80,6 +80,9 @@ replication::Partition* ServedPartition::refresh() {
     const auto found = dependencies_.partitions.find(key_.partition);
     // If the epoch rose by one and this broker still leads, no other has led in between.
     if (!found.ok() || !(*found)->leading() || (*found)->leader_epoch() > leader_epoch_ + 1) {
+        if (draining_ && core_ && core_->has_acquired())
+            spdlog::info("{} leader moved with records still acquired, they are delivered again",
+                         label());
         close(not_the_leader());
         return nullptr;
     }
@@ -161,7 +164,8 @@ kafka::Outcome<replication::Partition*> ServedPartition::begin_fetch() {
 }
 
 SharePartition* ServedPartition::fetchable() {
-    return validation_ == Validation::none && !looking_up_aborted_ ? core_.get() : nullptr;
+    const bool waits = validation_ != Validation::none || looking_up_aborted_ || draining_;
+    return waits ? nullptr : core_.get();
 }
 
 kafka::Outcome<Fetched> ServedPartition::fetch(const FetchOptions& options,
@@ -241,6 +245,16 @@ void ServedPartition::release_member(std::string_view member) {
     flush();
 }
 
+void ServedPartition::when_drained(base::Function<void()> done) {
+    on_drained_.push_back(std::move(done));
+    notify_if_drained();
+}
+
+void ServedPartition::notify_if_drained() {
+    if (on_drained_.empty() || (core_ && core_->has_acquired())) return;
+    for (auto& done : std::exchange(on_drained_, {})) done();
+}
+
 void ServedPartition::maintain() {
     flush_and_wake();
     if (!core_) return;
@@ -259,6 +273,7 @@ void ServedPartition::close(const Error& error) {
         partition.ok() && log_watch_ != 0)
         (*partition)->unwatch(std::exchange(log_watch_, 0));
     wake_all();
+    notify_if_drained();
     // Posted, as a response may start the connection's next request.
     shard_.post([failed = std::exchange(acknowledgements_, {}), error]() mutable {
         for (auto& [write, waiting] : failed)
@@ -280,6 +295,7 @@ void ServedPartition::flush() {
         write_dead_letters(std::move(letters));
     counts_.of(key_.group) += core_->take_counts();
     if (const auto deadline = core_->next_deadline()) schedule_tick(*deadline);
+    notify_if_drained();
 }
 
 void ServedPartition::flush_and_wake() {

@@ -80,6 +80,10 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     /// `done` runs once the changes are durable or have failed, possibly inside the call.
     void acknowledge(std::string_view member, std::span<const Acknowledgement>, Acknowledged done);
     void release_member(std::string_view member);
+    /// Acquires no more records, as another broker is about to lead. Acknowledgements still apply.
+    void stop_acquiring() { draining_ = true; }
+    /// After stop_acquiring(): runs `done` once no record is acquired, possibly inside the call.
+    void when_drained(base::Function<void()> done);
 
     /// Notices changes that nothing reports, and closes it when it is idle. About once a second.
     void maintain();
@@ -113,6 +117,7 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     void write_dead_letters(std::vector<DeadLetters>);
     void dead_letters_written(const kafka::Outcome<base::Offset>&);
     void schedule_tick(base::InstantMs at);
+    void notify_if_drained();
 
     void add_waiter(const std::shared_ptr<Waiter>&, replication::Partition&);
     void watch_log(replication::Partition&);
@@ -133,6 +138,9 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     std::optional<kafka::Error> load_error_;
     base::InstantMs replaceable_at_ = 0;
     base::InstantMs used_at_;
+
+    bool draining_ = false;
+    std::vector<base::Function<void()>> on_drained_;
 
     enum class Validation : uint8_t { none, requested, running };
     Validation validation_ = Validation::none;  // holds fetches back, unless none

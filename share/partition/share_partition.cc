@@ -217,6 +217,11 @@ bool SharePartition::idle() const {
     return writes_.empty() && !has_changes_ && dead_letters_.empty() && !next_deadline();
 }
 
+bool SharePartition::has_acquired() const {
+    return std::ranges::any_of(
+        records_.all(), [](const Range& range) { return range.state == DeliveryState::acquired; });
+}
+
 SharePartition::Progress SharePartition::progress(WriteId write) const {
     base::Offset start = records_.start();
     int64_t complete = 0;

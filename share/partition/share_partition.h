@@ -79,6 +79,8 @@ class SharePartition {
     base::Offset stored_start_offset() const { return stored_.start_offset; }
     /// Whether discarding the object would lose no lock, backoff or write.
     bool idle() const;
+    /// Whether a record is acquired. It stays so until its acknowledgement is durable.
+    bool has_acquired() const;
     const InFlightRecords& records() const { return records_; }
 
   private:

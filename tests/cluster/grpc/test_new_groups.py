@@ -1,6 +1,7 @@
 """gRPC clients in groups of the consumer protocol (KIP-848) and in share groups (KIP-932)."""
 
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 
 import moldau
 import pytest
@@ -78,6 +79,38 @@ def test_a_queue_is_read_from_all_leaders_and_records_are_retried(brokers: Clust
         first.acknowledge(released)
     with worker(brokers, "jobs", broker=1) as second:
         assert sorted((record.value, record.delivery_count) for record in take(second, 2)) == [(b"3", 2), (b"5", 2)]
+
+
+def test_no_job_runs_twice_when_its_leader_is_drained(three: Cluster) -> None:
+    """A job lasts for one pause of wait_until(), so the worker holds one at nearly all times."""
+    three.start(*(f"--set={setting}" for setting in SETTINGS))
+    fill(three, "jobs", partitions=1, count=2)
+
+    def leader() -> int:
+        return three("topic", "describe", "jobs", "-o", "json").json[0]["partitions"][0]["leader"]
+
+    def drain_leaders() -> None:
+        for _ in range(3):
+            drained = leader()
+            three("broker", "drain", drained, "--wait")
+            wait_until(lambda drained=drained: leader() != drained, "another broker leads")
+            three("broker", "undrain", drained)
+
+    with (worker(three, "jobs", max_poll_records=1) as consumer, moldau.Producer(address(three)) as producer,
+          ThreadPoolExecutor() as pool):
+        jobs = take(consumer, 1)
+
+        def finish_job_and_take_next() -> None:
+            producer.send("jobs", "another")
+            consumer.acknowledge(jobs[-1])
+            assert failures(consumer) == []
+            jobs.extend(take(consumer, 1))
+
+        drains = pool.submit(drain_leaders)
+        wait_until(lambda: finish_job_and_take_next() or drains.done(), "three leaders are drained")
+        drains.result()
+        finish_job_and_take_next()
+    assert [job.offset for job in jobs] == list(range(len(jobs)))
 
 
 def test_a_queue_goes_on_when_the_clients_broker_dies(brokers: Cluster) -> None:

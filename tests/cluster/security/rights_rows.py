@@ -304,7 +304,7 @@ def grpc_rows(topic: Topic) -> list[GrpcRow]:
     ]
 
 
-NODE_METHODS = {"Relay", "AddToTransaction", "WriteMarkers", "ShareState"}
+NODE_METHODS = {"Relay", "AddToTransaction", "WriteMarkers", "ShareState", "DrainSharePartitions"}
 
 
 class ConsoleRow(NamedTuple):
