@@ -26,6 +26,7 @@ class Access;
 class ClientUsage;
 class ControllerLink;
 class MetadataFollower;
+class ProduceForwarding;
 class ProducerIds;
 class SchemaRegistry;
 class SchemaValidator;
@@ -55,6 +56,7 @@ struct Services {
     share::Leaders* share_leaders = nullptr;      // set later, as it depends on the others
     SchemaValidator* schema_validator = nullptr;  // likewise
     SchemaRegistry* schema_registry = nullptr;    // likewise
+    ProduceForwarding* produce_forwarding = nullptr;  // likewise
 };
 
 }  // namespace broker

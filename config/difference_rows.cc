@@ -59,6 +59,15 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why = "No response is cut off, and clients learn the new leaders before they are refused",
      .test = "tests/cluster/replication/test_clean_stop.py::"
              "test_who_connects_again_while_a_broker_stops_is_told_who_leads"},
+    {.name = "forward-after-move",
+     .id = Difference::forward_after_move,
+     .clients = Clients::others,
+     .what = "For six minutes after a planned move, the previous leader [forwards](decisions/"
+             "0052-the-previous-leader-forwards-produces.md) the batches of producers that are not "
+             "idempotent, instead of returning NOT_LEADER_OR_FOLLOWER",
+     .why = "A producer without retries would fail its sends",
+     .test = "tests/cluster/replication/test_forwarding.py::"
+             "test_a_producer_without_retries_sees_no_error"},
     {.name = "isolated-leader",
      .id = Difference::isolated_leader,
      .what = "A leader that reaches neither a controller nor all its in-sync followers returns "

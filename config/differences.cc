@@ -11,6 +11,7 @@ namespace {
 
 bool includes_family(DifferenceRow::Clients clients, ClientFamily family) {
     using enum DifferenceRow::Clients;
+    if (clients == others) return family == ClientFamily::other;
     return clients == all || family == ClientFamily::librdkafka ||
            (clients == librdkafka_and_moldau && family == ClientFamily::moldau);
 }
@@ -18,6 +19,7 @@ bool includes_family(DifferenceRow::Clients clients, ClientFamily family) {
 const char* clients_cell(DifferenceRow::Clients clients) {
     using enum DifferenceRow::Clients;
     if (clients == all) return "all";
+    if (clients == others) return "all but librdkafka and gRPC";
     return clients == librdkafka ? "librdkafka" : "librdkafka, gRPC";
 }
 

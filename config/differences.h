@@ -32,11 +32,12 @@ enum class Difference : uint8_t {
     wait_for_coordinator,
     concurrent_requests,
     close_when_frozen,
+    forward_after_move,
 };
 
 /// One intended difference from Kafka that a client can see.
 struct DifferenceRow {
-    enum class Clients : uint8_t { all, librdkafka, librdkafka_and_moldau };
+    enum class Clients : uint8_t { all, librdkafka, librdkafka_and_moldau, others };
 
     std::string_view name;
     std::optional<Difference> id = std::nullopt;  // if set, disabled.differences accepts `name`

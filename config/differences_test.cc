@@ -55,6 +55,9 @@ TEST(Differences, ApplyOnlyToTheirClients) {
     EXPECT_TRUE(all.applies(Difference::order_at_new_leader, ClientFamily::moldau));
     EXPECT_FALSE(all.applies(Difference::order_at_new_leader, ClientFamily::other));
     EXPECT_TRUE(all.applies(Difference::wait_for_election, ClientFamily::other));
+    EXPECT_TRUE(all.applies(Difference::forward_after_move, ClientFamily::other));
+    EXPECT_FALSE(all.applies(Difference::forward_after_move, ClientFamily::librdkafka));
+    EXPECT_FALSE(all.applies(Difference::forward_after_move, ClientFamily::moldau));
 }
 
 TEST(Differences, EachNameDisablesOnlyItsDifference) {
@@ -62,8 +65,10 @@ TEST(Differences, EachNameDisablesOnlyItsDifference) {
         const Differences remaining(std::vector{name});
         for (const auto& row : difference_rows()) {
             if (!row.id) continue;
-            EXPECT_EQ(remaining.applies(*row.id, ClientFamily::librdkafka), row.name != name)
-                << name;
+            const auto family = row.clients == DifferenceRow::Clients::others
+                                    ? ClientFamily::other
+                                    : ClientFamily::librdkafka;
+            EXPECT_EQ(remaining.applies(*row.id, family), row.name != name) << name;
         }
     }
 }

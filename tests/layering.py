@@ -128,7 +128,7 @@ PURE = [
     r"security/\w+/\w+",
     r"storage/(retention|cleaner/(filter|gap|key_map|plan|purged|settled)|journal/(frame|space))",
     r"broker/(metrics/changes|monitor/probes|console/(charts|safety|timeline))",
-    r"broker/(requests/produce_window|rpc/produce_queues)",
+    r"broker/(requests/(planned_moves|produce_window)|rpc/produce_queues)",
     r"client/(cluster/(addresses|liveness)|consumer/record_cursor|producer/(batch|record_buffer|send_queue)|wire/\w+)",
     r"cli/(cluster/(lag|position)|records/(filter|scan)|terminal/time_text)",
     r"lab/checker/(checker|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",

@@ -78,6 +78,7 @@ class TestBroker {
 
     Services& services() { return *services_; }
     Local& local() { return *locals_.front(); }
+    const std::vector<std::unique_ptr<Local>>& locals() const { return locals_; }
     io::FakeShards& shards() { return shards_; }
 
     /// Applies records as if the controller had committed them.

@@ -80,6 +80,10 @@ class Connection::Slot : public Responder {
         return limited_ ? broker::throttle_ms(*limited_, busy(), ms) : ms;
     }
     void pause(std::chrono::milliseconds time) override { connection_->pause(time); }
+    void run_exclusively(base::Function<void()> then) override {
+        const auto connection = connection_;  // `then` may finish this request
+        connection->run_exclusively(ticket_, std::move(then));
+    }
     void close(const std::string& why) override {
         std::exchange(connection_, nullptr)->refuse(why);
     }
@@ -143,6 +147,8 @@ Connection::Connection(Services& services, Local& local, std::unique_ptr<io::Str
       last_active_(start_time_) {
     if (login_)
         frames_.set_most(std::min(max_bytes_before_login, services.settings.max_request_bytes));
+    // A relay routes each request to the current leader, where it would overtake a forwarded one.
+    if (services.settings.single_endpoint || client_.origin == Origin::broker) end_forwarding();
 }
 
 void Connection::start() { pump(); }
@@ -338,7 +344,20 @@ void Connection::finish(Pipeline<Response>::Slot ticket, std::optional<Response>
     write();
     if (login_ && login_->failed()) begin_close(0);
     if (leader_view_->stale()) begin_close(GracefulClose::produce_silence_ms);
+    resume_exclusive();
     pump();
+}
+
+void Connection::run_exclusively(Pipeline<Response>::Slot ticket, base::Function<void()> then) {
+    if (!open_) return;
+    pipeline_.make_exclusive(ticket);
+    exclusive_waits_.emplace(ticket, std::move(then));
+    resume_exclusive();
+}
+
+void Connection::resume_exclusive() {
+    while (!exclusive_waits_.empty() && !pipeline_.follows_effect(exclusive_waits_.begin()->first))
+        exclusive_waits_.extract(exclusive_waits_.begin()).mapped()();
 }
 
 void Connection::write() {
@@ -384,12 +403,31 @@ void Connection::close_if_stalled(base::InstantMs now) {
 }
 
 void Connection::send_away() {
+    if (open_ && leader_view_->forwards()) close_in_pause(io::monotonic_clock());
+    else redirect_and_close(GracefulClose::produce_silence_ms);
+}
+
+void Connection::close_in_pause(base::InstantMs waiting_since) {
+    const auto now = io::monotonic_clock();
+    const bool idle = pipeline_.size() == 0 && writing_.empty() && !frames_.inside_frame();
+    const auto left =
+        GracefulClose::pause_left_ms(now - waiting_since, idle ? now - last_active_ : 0);
+    if (!left) return redirect_and_close(GracefulClose::produce_silence_ms);
+    if (*left == 0) return redirect_and_close(0);
+    silence_timer_ = local_.shard.after(std::chrono::milliseconds(*left), [this, waiting_since] {
+        const auto fired = std::move(silence_timer_);
+        close_in_pause(waiting_since);
+    });
+}
+
+void Connection::redirect_and_close(base::InstantMs delay_ms) {
+    end_forwarding();
     leader_view_->mark_stale();
-    if (leader_view_->stale()) begin_close(GracefulClose::produce_silence_ms);
+    if (leader_view_->stale()) begin_close(delay_ms);
 }
 
 bool Connection::served_after(base::InstantMs at) const {
-    return closing_.is_draining() || (!closing_.has_begun() && last_active_ > at);
+    return silence_timer_ || closing_.is_draining() || (!closing_.has_begun() && last_active_ > at);
 }
 
 void Connection::begin_close(base::InstantMs delay_ms) {
@@ -483,8 +521,10 @@ void Connection::close(const std::string& why) {
     spdlog::debug("connection from {} closed: {}", peer_, why);
     memory_wait_.reset();
     close_delay_.reset();
+    silence_timer_.reset();
     pause_timer_.reset();
     held_.reset();
+    exclusive_waits_.clear();
     if (relay_) relay_->close();
     if (login_) login_->stop();
     if (close_hook_->run) close_hook_->run();

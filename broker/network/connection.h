@@ -1,5 +1,6 @@
 #pragma once
 #include <chrono>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -54,7 +55,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
     /// broker.
     void leader_lost(const LostLeader&);
     /// Closes the connection gracefully, unless it carries a group's requests or acks=0 records.
+    /// Batches are forwarded until their producer pauses.
     void send_away();
+    /// From now on, rejects the batches of partitions that have moved.
+    void end_forwarding() { leader_view_->end_forwarding(); }
     /// Whether there was traffic after that time, or the connection is still draining.
     bool served_after(base::InstantMs) const;
     /// Drops the connection without sending outstanding responses.
@@ -80,12 +84,17 @@ class Connection : public std::enable_shared_from_this<Connection> {
     const std::shared_ptr<const Principal>& principal() const;
     void check_login(base::InstantMs now);
     void finish(Pipeline<Response>::Slot, std::optional<Response>);
+    void run_exclusively(Pipeline<Response>::Slot, base::Function<void()> then);
+    void resume_exclusive();
     void write();
     void wait_for_memory();
     void check_frame();
     bool is_response_overdue();
     /// See GracefulClose::may_be_stalled().
     void close_if_stalled(base::InstantMs now);
+    /// See GracefulClose::pause_left_ms().
+    void close_in_pause(base::InstantMs waiting_since);
+    void redirect_and_close(base::InstantMs delay_ms);
     /// Starts a graceful close: rejects produces, responds to all requests received, and then shuts
     /// down the sending side, but not before `delay_ms` has passed.
     void begin_close(base::InstantMs delay_ms);
@@ -105,6 +114,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     FrameReader frames_;
     const std::shared_ptr<ClientLogin> login_;  // null: the listener has no SASL
     Pipeline<Response> pipeline_;
+    /// See Responder::run_exclusively(). Their requests are in work.
+    std::multimap<Pipeline<Response>::Slot, base::Function<void()>> exclusive_waits_;
     ProduceWindow produce_window_;
     struct Held {
         Frame frame;
@@ -117,6 +128,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     const std::shared_ptr<CloseHook> close_hook_ = std::make_shared<CloseHook>();
     GracefulClose closing_;
     std::unique_ptr<io::Timer> close_delay_;
+    std::unique_ptr<io::Timer> silence_timer_;  // while close_in_pause() waits
     bool fetches_by_quota_ = false;           // a Fetch that counts against a quota is in progress
     std::unique_ptr<io::Timer> pause_timer_;  // while the client is over its quota
     base::InstantMs paused_until_ = 0;

@@ -206,6 +206,8 @@ void Connections::admitted(std::unique_ptr<io::Stream> stream, const std::string
         of_shard_[shard].connections.erase(weak.lock());
         release(listener, address);
     });
+    // stop() will cut this connection, so its client must be sent to the new leaders.
+    if (of_shard_[shard].sent_away) connection->end_forwarding();
     if (of_shard_[shard].started) connection->start();
 }
 
@@ -257,6 +259,8 @@ size_t Connections::count(const std::function<bool(Connection&)>& is) {
 
 void Connections::send_away() {
     const auto until = io::monotonic_clock() + drain_timeout.count();
+    for (size_t i = 0; i < of_shard_.size(); ++i)
+        services_.shards.at(i).post([this, i] { of_shard_[i].sent_away = true; });
     auto busy = count([](Connection& c) { return c.send_away(), true; });
     while (busy > 0 && io::monotonic_clock() < until) {
         std::this_thread::sleep_for(drain_quiet_period);

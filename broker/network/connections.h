@@ -48,6 +48,7 @@ class Connections {
         std::list<std::unique_ptr<io::Timer>> waits;  // of connections that came too fast
         std::map<std::string, identity::LoginRules, std::less<>> logins;  // by listener
         bool started = false;
+        bool sent_away = false;
         bool stopped = false;
     };
 

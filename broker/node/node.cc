@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <functional>
 #include <thread>
 
 #include "absl/synchronization/mutex.h"
@@ -10,6 +11,7 @@
 #include "broker/membership/node_security.h"
 #include "broker/node/node_parts.h"
 #include "broker/peers/share_drain_calls.h"
+#include "broker/rpc/broker_produce.h"
 #include "controller/quorum/sealed.h"
 #include "io/host.h"
 #include "io/posix_disk.h"
@@ -204,6 +206,7 @@ base::Status Node::Parts::open_broker() {
                                                    *follower, *producer_ids, memory, *access, usage,
                                                    *forwarder, *share_state, share_state.get()});
     open_registry();
+    open_produce_forwarding();
     open_share_leaders();
     cluster_links = std::make_unique<linking::Links>(*services, locals);
     monitor->watch(*services, locals);
@@ -253,6 +256,12 @@ void Node::Parts::open_registry() {
     services->schema_validator = schema_validator.get();
 }
 
+void Node::Parts::open_produce_forwarding() {
+    produce_forwarding = std::make_unique<ProduceForwarding>(
+        settings, locals, std::bind_front(rpc::send_forwarded_batch, std::ref(*forwarder)));
+    services->produce_forwarding = produce_forwarding.get();
+}
+
 void Node::Parts::open_share_leaders() {
     const auto max_sessions =
         config::ConfigView(settings.static_configs).broker_int("group.share.max.share.sessions");
@@ -270,6 +279,7 @@ void Node::Parts::open_share_leaders() {
                                   std::move(done));
         },
         [this](metadata::ImagePtr image, ShareDrainGate::DeltaPtr delta) {
+            produce_forwarding->on_metadata(*image, *delta);
             follower->take(std::move(image), std::move(delta));
         });
 }

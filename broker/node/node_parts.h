@@ -30,6 +30,7 @@
 #include "broker/replicas/share_drain_gate.h"
 #include "broker/replicas/throttles.h"
 #include "broker/requests/lost_leaders.h"
+#include "broker/requests/produce_forwarding.h"
 #include "broker/requests/schema_validator.h"
 #include "broker/requests/share_state_links.h"
 #include "broker/requests/transaction_links.h"
@@ -126,6 +127,7 @@ class Node::Parts {
     std::shared_ptr<LoadReporter> load_reporter;
     std::unique_ptr<Health> health;
     std::unique_ptr<Services> services;
+    std::unique_ptr<ProduceForwarding> produce_forwarding;
     std::unique_ptr<rpc::ShareEnvironment> share_environment;
     std::unique_ptr<share::Leaders> share_leaders;
     std::unique_ptr<ShareDrainGate> share_drain_gate;  // on the home shard
@@ -149,6 +151,7 @@ class Node::Parts {
     void open_coordinators();
     void open_share_leaders();
     void open_registry();
+    void open_produce_forwarding();
     void stop_registry();
     void connect_replicas();
     void disconnect_replicas();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/contains.h"
 #include "config/link_options.h"
 #include "metadata/features.h"
 #include "metadata/link.h"
@@ -45,6 +46,13 @@ replica::Copy assigned_copy(const metadata::Image& image, const metadata::Topic&
 
 bool has_replica(const metadata::Partition& p, base::BrokerId broker) {
     return std::ranges::find(p.replicas, broker) != p.replicas.end();
+}
+
+bool has_dropped_out(const metadata::Image& image, const metadata::Partition& p,
+                     base::BrokerId id) {
+    const auto* broker = image.broker(id);
+    return has_replica(p, id) && !base::contains(p.isr, id) &&
+           (broker == nullptr || !broker->in_controlled_shutdown);
 }
 
 replica::Assignment assignment(const metadata::Image& image, const config::ConfigView& configs,

@@ -11,6 +11,9 @@ namespace broker {
 /// are those from before as well.
 bool has_replica(const metadata::Partition&, base::BrokerId);
 
+/// Whether a replica that was in sync has left the ISR without being moved or shut down.
+bool has_dropped_out(const metadata::Image&, const metadata::Partition&, base::BrokerId);
+
 /// What an image says of a partition to the replica on broker `self`: its row, the ISR that it
 /// needs, and who its brokers are. `configs` are of the same image, as replicas ask.
 replica::Assignment assignment(const metadata::Image&, const config::ConfigView& configs,

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "base/contains.h"
+#include "broker/replicas/assignments.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
 
@@ -17,11 +17,8 @@ namespace {
 bool repairs_partition(const metadata::Image& image, const metadata::Partition& before,
                        const metadata::Partition& after) {
     if (before.leader == metadata::kNoBroker && after.leader != metadata::kNoBroker) return true;
-    return std::ranges::any_of(before.isr, [&](base::BrokerId id) {
-        const auto* broker = image.broker(id);
-        return !base::contains(after.isr, id) && base::contains(after.replicas, id) &&
-               (broker == nullptr || !broker->in_controlled_shutdown);
-    });
+    return std::ranges::any_of(
+        before.isr, [&](base::BrokerId id) { return has_dropped_out(image, after, id); });
 }
 
 struct LeaderChanges {

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/requests/produce_forwarding.h"
 #include "broker/requests/schema_validator.h"
 #include "broker/requests/transaction_gate.h"
 #include "broker/requests/transaction_links.h"
@@ -58,6 +59,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         outcome_.leader = found.leader;
         outcome_.leader_epoch = found.leader_epoch;
         id_ = found.id;
+        sender_ = request.sender;
         if (has_header() && header().has_producer()) {
             refused_batches_ = request.refused_batches;
             requested_partition_ = requested_partition(request);
@@ -206,6 +208,10 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
             return finish(
                 kafka::Error{earlier_error, "an earlier batch of this producer was rejected"}, true,
                 -1);
+        if (sender_ && sender_->forwarded && may_be_overtaken())
+            return finish(kafka::Error{kOvertaken, "its client writes to this leader directly"},
+                          true, -1);
+        const auto log_end = partition->log().end();
         in_append_call_ = true;
         partition->append(
             batch_, acks, timeout,
@@ -219,6 +225,18 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
             },
             sequences_, guards_order_);
         in_append_call_ = false;
+        if (sender_ && !sender_->forwarded && partition->log().end() != log_end)
+            record_direct_batch();
+    }
+    bool may_be_overtaken() const {
+        const auto& shard = services_.partitions.home(id_);
+        return !services_.produce_forwarding->moves(shard).accepts_forwarded(id_, sender_->client,
+                                                                             shard.now());
+    }
+    void record_direct_batch() const {
+        const auto& shard = services_.partitions.home(id_);
+        services_.produce_forwarding->moves(shard).on_direct_batch(id_, sender_->client,
+                                                                   shard.now());
     }
 
     void finish(const kafka::Outcome<storage::Appended>& done, bool rejected, base::Offset start) {
@@ -307,6 +325,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     storage::Sequences sequences_ = storage::Sequences::checked;
     bool guards_order_ = false;
     std::optional<AppendCondition> condition_;
+    std::optional<Sender> sender_;
     AppendOutcome outcome_;
     bool in_append_call_ = false;  // inside Partition::append; used on its shard
 };

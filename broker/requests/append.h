@@ -9,6 +9,7 @@
 
 #include "base/bytes.h"
 #include "base/function.h"
+#include "broker/requests/planned_moves.h"
 #include "broker/requests/refused_batches.h"
 #include "broker/requests/resolve.h"
 #include "broker/services.h"
@@ -26,6 +27,14 @@ struct TransactionalClient {
     int16_t version = 0;  // see VerificationRequest::client_version
     bool knows_abortable = false;
 };
+
+/// The client of a batch that may be forwarded after a planned move.
+struct Sender {
+    ClientKey client = 0;
+    bool forwarded = false;  // by the previous leader
+};
+/// The error for a forwarded batch that a later one of its client may have overtaken.
+inline constexpr kafka::ErrorCode kOvertaken = kafka::ErrorCode::fenced_leader_epoch;
 
 /// What a client asks of one partition.
 struct AppendRequest {
@@ -46,6 +55,7 @@ struct AppendRequest {
     /// A broker has built the batch. In the schema registry's topic, it is appended on the
     /// condition of schemas::Log::append(), and is otherwise rejected with OFFSET_OUT_OF_RANGE.
     bool from_broker = false;
+    std::optional<Sender> sender = std::nullopt;
 };
 
 struct AppendOutcome {

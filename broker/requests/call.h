@@ -87,6 +87,9 @@ class Responder {
     /// Mutes the connection for the throttle time: requests that the client sends anyway stay
     /// unread. Called before responding.
     virtual void pause(std::chrono::milliseconds) {}
+    /// Runs `then` once the connection's earlier produces have finished, unless it closes first.
+    /// No further request starts until this produce has finished.
+    virtual void run_exclusively(base::Function<void()> then) { then(); }
     /// Drops the connection, for errors that the protocol has no response for.
     virtual void close(const std::string& reason) = 0;
     /// False once the connection is closed, and a response would be discarded.
@@ -150,6 +153,11 @@ class Reply {
     void skip_pause() { pauses_ = false; }
     /// Starts no further request of the connection for that long.
     void pause(std::chrono::milliseconds time) { responder_->pause(time); }
+    /// See Responder::run_exclusively().
+    void run_exclusively(base::Function<void()> then) {
+        const auto responder = responder_;  // `then` may respond
+        responder->run_exclusively(std::move(then));
+    }
     bool is_open() const { return responder_->is_open(); }
     /// Completes the request without a response. The client is still throttled for
     /// `throttle_time_ms`.

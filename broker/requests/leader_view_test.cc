@@ -72,5 +72,31 @@ TEST_F(LeaderViewTest, APinnedViewNeverBecomesStale) {
     EXPECT_FALSE(view.stale());
 }
 
+TEST_F(LeaderViewTest, ARedirectEndsTheForwardingForEarlierMovesOnly) {
+    EXPECT_TRUE(view.may_forward(7));
+    view.on_redirected(7);
+    EXPECT_FALSE(view.may_forward(7));
+    EXPECT_TRUE(view.may_forward(8));
+}
+
+TEST_F(LeaderViewTest, ForwardingEndsForGood) {
+    EXPECT_FALSE(view.forwards());
+    view.on_forwardable_batch();
+    EXPECT_TRUE(view.forwards());
+    view.end_forwarding();
+    view.on_redirected(7);
+    EXPECT_FALSE(view.forwards());
+    EXPECT_FALSE(view.may_forward(8));
+}
+
+TEST_F(LeaderViewTest, TheForwardedBytesAreBoundedForEachMove) {
+    view.on_forwarded(7, LeaderView::kMaxForwardedBytes);
+    EXPECT_TRUE(view.may_forward(7));
+    view.on_forwarded(7, 1);
+    EXPECT_FALSE(view.may_forward(7));
+    view.on_forwarded(8, 1);
+    EXPECT_TRUE(view.may_forward(8));
+}
+
 }  // namespace
 }  // namespace broker

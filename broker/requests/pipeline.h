@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -35,6 +36,18 @@ class Pipeline {
                                      : reading_)++;
         slots_.push_back({.effect = effect});
         return first_ + slots_.size() - 1;
+    }
+    /// Makes later requests wait for this append, which is still in work.
+    void make_exclusive(Slot slot) {
+        Entry& e = slots_.at(slot - first_);
+        if (std::exchange(e.effect, Effect::changes) == Effect::changes) return;
+        --appending_;
+        ++changing_;
+    }
+    /// Whether an earlier append or change is still in work.
+    bool follows_effect(Slot slot) const {
+        return std::any_of(slots_.begin(), slots_.begin() + static_cast<ptrdiff_t>(slot - first_),
+                           [](const Entry& e) { return !e.done && e.effect != Effect::reads; });
     }
     /// The request is done; its effects, if any, may be seen by those that follow.
     void finish(Slot slot, std::optional<Answer> answer) {

@@ -52,5 +52,19 @@ TEST(Pipeline, AWaitingFetchHoldsNobodyUp) {
     EXPECT_EQ(p.take_ready(), (Numbers{5, 4}));
 }
 
+TEST(Pipeline, AnExclusiveAppendWaitsForEarlierAppendsAndHoldsUpLaterOnes) {
+    Pipeline<int> p;
+    p.begin(Effect::reads);
+    const auto a = p.begin(Effect::appends), b = p.begin(Effect::appends);
+    p.make_exclusive(b);
+    p.make_exclusive(b);
+    EXPECT_FALSE(p.admits(Effect::appends));
+    EXPECT_TRUE(p.follows_effect(b));
+    p.finish(a, 1);
+    EXPECT_FALSE(p.follows_effect(b));
+    p.finish(b, 2);
+    EXPECT_TRUE(p.admits(Effect::changes));
+}
+
 }  // namespace
 }  // namespace broker

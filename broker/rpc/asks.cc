@@ -102,6 +102,7 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
                   batch = ProduceRequest::kBatchFieldNumber,
                   records = ProduceRequest::kRecordsFieldNumber,
                   forwarded = ProduceRequest::kForwardedFieldNumber,
+                  forwarded_for = ProduceRequest::kForwardedForFieldNumber,
                   transactional_id = ProduceRequest::kTransactionalIdFieldNumber;
     if (message.size() > static_cast<size_t>(std::numeric_limits<int32_t>::max()))
         return malformed_message();
@@ -138,6 +139,9 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
                 break;
             case varint_tag(forwarded):
                 out.forwarded = fields.value() != 0;
+                break;
+            case varint_tag(forwarded_for):
+                out.forwarded_for = static_cast<uint32_t>(fields.value());
                 break;
             case bytes_tag(transactional_id):
                 if (!base::valid_utf8(fields.text()))
@@ -322,6 +326,8 @@ base::Bytes encode_head(const ProduceAsk& ask) {
                               : v1::ACKS_NONE);
     put_field(out, ProduceRequest::kTimeoutMsFieldNumber, ask.timeout.count());
     put_field(out, ProduceRequest::kForwardedFieldNumber, 1);
+    if (ask.forwarded_for)
+        put_field(out, ProduceRequest::kForwardedForFieldNumber, *ask.forwarded_for);
     if (!ask.transactional_id.empty())
         put_field(out, ProduceRequest::kTransactionalIdFieldNumber, ask.transactional_id);
     base::put_bytes_head(out, ProduceRequest::kBatchFieldNumber, ask.batch.size());

@@ -3,6 +3,7 @@
 
 #include "base/bytes.h"
 #include "base/function.h"
+#include "broker/requests/produce_forwarding.h"
 #include "broker/services.h"
 #include "kafka/errors.h"
 #include "metadata/image.h"
@@ -15,5 +16,9 @@ namespace broker::rpc {
 void produce_as_broker(Services&, Local& local, const metadata::Topic&, const metadata::Partition&,
                        base::Bytes batch, std::chrono::milliseconds timeout,
                        base::Function<void(const kafka::Error&)> done);
+
+/// See ProduceForwarding::Send.
+void send_forwarded_batch(Forwarder&, io::Shard& from, base::BrokerId leader, const ForwardedBatch&,
+                          ProduceForwarding::Done);
 
 }  // namespace broker::rpc

@@ -27,8 +27,6 @@ using std::chrono::milliseconds;
 
 namespace {
 
-// The leader tells of its timeout itself, if it can.
-constexpr milliseconds kGrace{500};
 // The leader's answer to an append is small.
 constexpr size_t kMostReplyBytes = 1 << 20;
 
@@ -236,7 +234,8 @@ void Produce::attempt() {
     const auto* row = host_.local.image->partition(at_);
     AppendOutcome elsewhere;
     if (row == nullptr) return fail(ErrorCode::unknown_topic_id, "the topic was deleted");
-    if (row->leader == host_.services.settings.id) return append();
+    // What the previous leader forwards may arrive during the handover, which append() waits for.
+    if (row->leader == host_.services.settings.id || is_from_previous_leader()) return append();
     elsewhere.error.code = ErrorCode::not_leader_or_follower;
     elsewhere.leader = row->leader;
     elsewhere.leader_epoch = row->leader_epoch;
@@ -250,6 +249,7 @@ void Produce::append() {
     AppendRequest request{
         .topic = ask_.topic.ref(), .partition = at_.index, .acks = ask_.acks, .timeout = left()};
     request.from_broker = from_broker();
+    if (is_from_previous_leader()) request.sender = Sender{*ask_.forwarded_for, /*forwarded=*/true};
     request.guards_order = differs(*call_, config::Difference::order_at_new_leader);
     request.waits_for_topic = differs(*call_, config::Difference::wait_for_new_topic);
     if (!ask_.transactional_id.empty())
@@ -270,7 +270,7 @@ void Produce::forward(base::BrokerId leader) {
     ask_.timeout = std::max(left(), milliseconds(1));
     const auto request = to_grpc(encode_head(ask_), base::Slice(owner_, ask_.batch));
     host_.forwarder.call(
-        host_.local.shard, leader, kProduceMethod, *request, ask_.timeout + kGrace,
+        host_.local.shard, leader, kProduceMethod, *request, ask_.timeout + kProduceGrace,
         [self = shared_from_this()](const base::Status& status, const grpc::ByteBuffer& reply) {
             self->forwarded(status, reply);
         });
