@@ -4,7 +4,7 @@ moldau_library(lab_checker
         checker/anomaly.cc checker/checker.cc checker/finals.cc checker/group_checks.cc checker/history.cc
         checker/history_files.cc checker/imitation.cc checker/key_checks.cc checker/outcome.cc checker/payload.cc
         checker/reads.cc checker/replica_checks.cc checker/replica_hash.cc checker/sends.cc checker/trace.cc
-        checker/queue_checks.cc checker/transaction_checks.cc
+        checker/client_waits.cc checker/queue_checks.cc checker/transaction_checks.cc
     DEPS base io storage absl::flat_hash_map)
 
 moldau_library(lab_load
@@ -12,7 +12,7 @@ moldau_library(lab_load
         load/churn.cc load/consume.cc load/consume_in_group.cc load/line_process.cc load/load.cc load/membership.cc
         load/native.cc load/produce.cc load/python.cc load/rd_sender.cc load/sender.cc load/shared.cc load/tally.cc
         load/transact.cc load/transactor.cc load/transform.cc
-        load/heartbeat_member.cc load/queue.cc
+        load/client_threads.cc load/heartbeat_member.cc load/queue.cc
     DEPS lab_checker cli client_parts identity kafka records transport)
 
 moldau_embed(lab_texts lab
@@ -55,6 +55,7 @@ moldau_test(lab_test
     SOURCES
         checker/checker_test.cc checker/history_test.cc checker/imitation_test.cc checker/replica_hash_test.cc
         checker/failover_test.cc checker/group_checks_test.cc checker/transaction_checks_test.cc
+        checker/client_waits_test.cc
     DEPS lab_checker lab_sim)
 
 moldau_test(lab_report_test
@@ -67,7 +68,7 @@ moldau_test(lab_run_test
         cluster/leaders_test.cc cluster/reassignment_test.cc cluster/risks_test.cc faults/damage_test.cc
         faults/manual_step_test.cc faults/platform_test.cc faults/silence_test.cc live/picture_test.cc
         load/tally_test.cc run/judge_test.cc run/machine_monitor_test.cc run/results_test.cc run/setup_test.cc
-        cluster/placement_test.cc scenario/random_scenario_test.cc
+        cluster/placement_test.cc load/client_threads_test.cc scenario/random_scenario_test.cc
     DEPS lab)
 
 # Tests with a fake broker in the process. The thread sanitizer skips them: it would have to compile all of the CLI,

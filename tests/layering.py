@@ -131,7 +131,7 @@ PURE = [
     r"broker/(requests/(planned_moves|produce_window)|rpc/produce_queues)",
     r"client/(cluster/(addresses|liveness)|consumer/record_cursor|producer/(batch|record_buffer|send_queue)|wire/\w+)",
     r"cli/(cluster/(lag|position)|records/(filter|scan)|terminal/time_text)",
-    r"lab/checker/(checker|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",
+    r"lab/checker/(checker|client_waits|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",
 ]
 IMPURE = [
     (re.compile(r"#include <(thread|mutex|shared_mutex|condition_variable|random|chrono|fstream)>"),

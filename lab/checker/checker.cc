@@ -55,6 +55,8 @@ base::Status Checker::add(const Event& e) {
     if (e.op == Op::name_partition || e.op == Op::name_process || e.op == Op::name_group)
         return name(e);
     RETURN_IF_ERROR(known(e));
+    clients_.add(trace_, e);
+    if (e.op == Op::poll_error || e.op == Op::change_topic) return base::ok();
     if (e.op == Op::failed_over) {
         take_failover(trace_, e);
         groups_.take_failover(e);
@@ -102,6 +104,7 @@ Report Checker::finish() {
     replicas_.judge(trace_);
     Report out{.events = events_, .begin_ns = begin_ns_};
     out.not_copied = trace_.not_copied;
+    out.clients = clients_.finish(trace_);
     for (PartitionTrace& p : trace_.partitions)
         out.partitions.push_back({std::move(p.name), p.sent, p.acknowledged, p.refused, p.in_doubt,
                                   p.polls, p.drains, p.exempt, p.drained_from, p.drained_until,

@@ -5,6 +5,7 @@
 
 #include "base/status.h"
 #include "lab/checker/anomaly.h"
+#include "lab/checker/client_waits.h"
 #include "lab/checker/group_checks.h"
 #include "lab/checker/history.h"
 #include "lab/checker/key_checks.h"
@@ -32,6 +33,7 @@ struct Report {
     int64_t begin_ns = 0;  // of the first event
     std::vector<PartitionReport> partitions;
     std::vector<std::string> processes;  // names, by id
+    std::vector<ClientReport> clients;
     uint64_t compared_blocks = 0;        // hashes of one replica that were held against another's
     uint64_t commits = 0;                // transactions that were committed for certain
     uint64_t commits_in_doubt = 0;
@@ -62,6 +64,7 @@ class Checker {
     GroupChecks groups_;
     QueueChecks queues_;
     ReplicaChecks replicas_;
+    ClientWaits clients_;
     uint64_t events_ = 0;
     int64_t begin_ns_ = 0;
 };

@@ -42,8 +42,10 @@ enum class Op : uint8_t {
     dead_letter,      // ok: the dead-letter topic has a record for `offset`
     queue_finished,   // ok: the share group has nothing left in [offset, until)
     failed_over,      // ok: all clients move to a cluster whose copy of the log ends at `offset`
+    poll_error,       // info: the client of `process` returned an error (code) instead of records
+    change_topic,     // invoke, then ok or info (code): a topic is created, expanded or deleted
 };
-inline constexpr uint8_t ops = 27;
+inline constexpr uint8_t ops = 29;
 
 enum class Phase : uint8_t {
     invoke,

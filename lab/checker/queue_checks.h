@@ -16,7 +16,7 @@ namespace lab {
 class QueueChecks {
   public:
     void set_delivery_limit(int64_t limit) { delivery_limit_ = limit; }
-    /// share_fetch and all later ops.
+    /// The ops from share_fetch to queue_finished.
     void take(Trace&, const Event&);
     /// After judge(): what was drained is known.
     void judge(Trace&) const;

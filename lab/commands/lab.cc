@@ -41,6 +41,13 @@ Json json_of(const PartitionReport& p, const Report& report) {
             {"gaps", gaps}};
 }
 
+Json json_of(const ClientReport& client) {
+    return {{"kind", client.kind},
+            {"longest_wait_seconds", seconds(client.longest_wait.length_ns)},
+            {"waited_for", client.waited_for},
+            {"errors", client.errors}};
+}
+
 Json json_of(const Finding& f, const Report& report) {
     Json out{{"anomaly", name_of(f.anomaly).name}, {"partition", report.partition(f.partition)}};
     if (f.offset >= 0) out["offset"] = f.offset;
@@ -57,12 +64,14 @@ Json json_of(const Report& report) {
     Json counts = Json::object();
     Json findings = Json::array();
     Json partitions = Json::array();
+    Json clients = Json::array();
     for (size_t i = 0; i < anomaly_names.size(); ++i)
         if (const uint64_t n = report.findings.count(static_cast<Anomaly>(i)); n > 0)
             counts[std::string(anomaly_names[i].name)] = n;
     for (const Finding& f : report.findings.kept()) findings.push_back(json_of(f, report));
     for (const auto& p : report.partitions)
         if (p.sent > 0) partitions.push_back(json_of(p, report));
+    for (const ClientReport& client : report.clients) clients.push_back(json_of(client));
     return {
         {"good", report.good()},
         {"events", report.events},
@@ -71,7 +80,8 @@ Json json_of(const Report& report) {
         {"transactions", {{"committed", report.commits}, {"in_doubt", report.commits_in_doubt}}},
         {"anomalies", counts},
         {"findings", findings},
-        {"partitions", partitions}};
+        {"partitions", partitions},
+        {"clients", clients}};
 }
 
 /// "lost: t/3 offset 17, value 4 of producer-1, at 3.100 s: nothing is there"
@@ -87,6 +97,15 @@ std::string text_of(const Finding& f, const Report& report) {
     return out;
 }
 
+void print_clients(const Report& report) {
+    if (report.clients.empty()) return;
+    cli::Table table({"CLIENT", "LONGEST WAIT", "FOR", "ERRORS"});
+    for (const ClientReport& client : report.clients)
+        table.add({client.kind, seconds_text(client.longest_wait.length_ns),
+                   std::string(client.waited_for), std::to_string(client.errors)});
+    table.print();
+}
+
 void print_tables(const Report& report) {
     cli::Table table({"PARTITION", "SENT", "ACKED", "REFUSED", "IN DOUBT", "POLLED",
                       "READ AT THE END", "LONGEST GAP", "AT"});
@@ -98,6 +117,7 @@ void print_tables(const Report& report) {
                        seconds_text(p.longest_gap.length_ns),
                        seconds_text(p.longest_gap.from_ns - report.begin_ns)});
     table.print();
+    print_clients(report);
     std::printf("%" PRIu64 " events, %" PRIu64 " blocks of replicas compared\n", report.events,
                 report.compared_blocks);
     if (report.commits + report.commits_in_doubt > 0)

@@ -153,6 +153,8 @@ struct RunCommand {
             for (const Cause cause : {Cause::unknown, Cause::machine})
                 if (const std::string note = outages_text(run, cause); !note.empty())
                     std::printf("  note    %s\n", note.c_str());
+            for (const ClientRun& one : run.clients)
+                std::printf("  client  %s\n", client_text(one).c_str());
             std::error_code error;
             if (written.ok())
                 std::printf(

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "base/check.h"
+#include "lab/load/client_threads.h"
 #include "lab/load/native.h"
 #include "lab/load/python.h"
 #include "lab/load/reader.h"
@@ -13,8 +14,6 @@ namespace lab::load {
 namespace {
 
 constexpr int wait_ms = 100;
-
-using Ends = std::vector<std::pair<int64_t, int64_t>>;
 
 class RdReader final : public Reader {
   public:
@@ -37,7 +36,7 @@ class RdReader final : public Reader {
     }
 
     void step() override {
-        const cli::RdMessage message(rd_kafka_consumer_poll(client_.get(), wait_ms));
+        const cli::RdMessage message = poll_consumer(shared_, process_, client_, wait_ms);
         if (!message || message->rkt == nullptr) return;
         const uint32_t number =
             shared_.number_of(rd_kafka_topic_name(message->rkt), message->partition);
@@ -79,6 +78,27 @@ bool has_read(const Reader& reader, const Ends& ends) {
     return true;
 }
 
+/// Reads until `ends` are known and reached. Returns false if that times out.
+bool read_to_end(const Shared& shared, Reader& reader) {
+    while (!shared.read_all) reader.step();
+    const auto until = shared.deadline();
+    // The load may have been given up before `ends` was set.
+    while (shared.given_up || !has_read(reader, shared.ends)) {
+        reader.step();
+        if (shared.is_over(until)) return false;
+    }
+    return true;
+}
+
+/// Does not wait for the response, which updates the client's cache.
+void refresh_leaders(const cli::RdKafka& client, const std::string& topic) {
+    const cli::RdTopic handle(rd_kafka_topic_new(client.get(), topic.c_str(), nullptr));
+    const rd_kafka_metadata_t* metadata = nullptr;
+    if (rd_kafka_metadata(client.get(), 0, handle.get(), &metadata, 0) ==
+        RD_KAFKA_RESP_ERR_NO_ERROR)
+        rd_kafka_metadata_destroy(metadata);
+}
+
 /// `end` is RD_KAFKA_OFFSET_BEGINNING, or _END for the end offset at the client's isolation level.
 /// rd_kafka_query_watermark_offsets() returns both, but waits forever for a dead broker.
 rd_kafka_resp_err_t query_offset(int64_t end, const cli::RdKafka& client, const Partition& p,
@@ -89,6 +109,8 @@ rd_kafka_resp_err_t query_offset(int64_t end, const cli::RdKafka& client, const 
     auto error = rd_kafka_offsets_for_times(client.get(), list.get(), timeout_ms);
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) error = one->err;
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) offset = one->offset;
+    // librdkafka 2.0 does not refresh a cached leader that is missing or silent, for minutes.
+    else refresh_leaders(client, p.topic);
     return error;
 }
 
@@ -119,23 +141,20 @@ void consume(Shared& shared, uint32_t process) {
     const std::vector<int64_t> from(shared.partitions.size(), 0);
     record_assignments(shared, process, from);
     const std::unique_ptr<Reader> reader = make_reader(shared, process, from);
-    while (!shared.read_all) reader->step();
-    const auto until = shared.deadline();
-    // The load may have been given up before `ends` was set.
-    while (shared.given_up || !has_read(*reader, shared.ends)) {
-        reader->step();
-        if (!shared.is_over(until)) continue;
+    if (read_to_end(shared, *reader)) {
+        for (uint32_t i = 0; i < shared.partitions.size(); ++i)
+            shared.history.add({.op = Op::finished,
+                                .process = process,
+                                .partition = i,
+                                .offset = reader->position(i)});
+    } else {
+        shared.log("process " + std::to_string(process) + " has not read everything in time");
         if (shared.options.native) ++shared.stuck;
-        return;
     }
-    for (uint32_t i = 0; i < shared.partitions.size(); ++i)
-        shared.history.add({.op = Op::finished,
-                            .process = process,
-                            .partition = i,
-                            .offset = reader->position(i)});
+    begin_closing();
 }
 
-bool drain(Shared& shared, uint32_t process) {
+void drain(Shared& shared, uint32_t process, std::promise<bool>& result) {
     std::vector<int64_t> from;
     for (const auto& [start, end] : shared.ends) from.push_back(std::max<int64_t>(start, 0));
     record_assignments(shared, process, from);
@@ -159,10 +178,11 @@ bool drain(Shared& shared, uint32_t process) {
                             .offset = shared.ends[i].first,
                             .until = shared.ends[i].second});
     }
-    return all;
+    result.set_value(all);
+    begin_closing();
 }
 
-Ends ends_of_all(Shared& shared) {
+void find_all_ends(Shared& shared, std::promise<Ends>& result) {
     const cli::RdKafka committed = make_consumer(shared);
     const cli::RdKafka uncommitted = make_consumer(shared, Isolation::uncommitted);
     Ends out;
@@ -171,13 +191,18 @@ Ends ends_of_all(Shared& shared) {
         const int timeout_ms = shared.given_up ? 0 : shared.is_over(until) ? 500 : 5000;
         std::pair<int64_t, int64_t> ends{-1, -1};
         // A transaction that a client left open ends when it times out.
-        while (!find_ends(committed, uncommitted, p, timeout_ms, ends)) {
+        for (int failures = 0; !find_ends(committed, uncommitted, p, timeout_ms, ends);
+             ++failures) {
             if (shared.is_over(until)) break;
+            if (failures == 0)
+                shared.log("waiting for the end offset of " + p.topic + "-" +
+                           std::to_string(p.number));
             std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
         }
         out.push_back(ends.second < 0 ? std::pair<int64_t, int64_t>{-1, -1} : ends);
     }
-    return out;
+    result.set_value(std::move(out));
+    begin_closing();
 }
 
 void watch_ends(Shared& shared, uint32_t process) {
@@ -200,6 +225,7 @@ void watch_ends(Shared& shared, uint32_t process) {
         shared.history.add(event);
         std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
     }
+    begin_closing();
 }
 
 }  // namespace lab::load

@@ -1,6 +1,7 @@
 #include <chrono>
 #include <memory>
 
+#include "lab/load/client_threads.h"
 #include "lab/load/heartbeat_member.h"
 #include "lab/load/membership.h"
 #include "lab/load/native.h"
@@ -79,6 +80,7 @@ void run_member(Shared& shared, const std::unique_ptr<Member>& member) {
     }
     if (!done) ++shared.stuck;
     member->commit();
+    begin_closing();
 }
 
 }  // namespace

@@ -167,7 +167,7 @@ class HeartbeatMember final : public Member {
 
     void poll() {
         constexpr int wait_ms = 50;
-        const cli::RdMessage message(rd_kafka_consumer_poll(consumer_.get(), wait_ms));
+        const cli::RdMessage message = poll_consumer(shared_, process_, consumer_, wait_ms);
         if (!message || message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return;
         const auto position = positions_.find(message->partition);
         if (position == positions_.end()) return;

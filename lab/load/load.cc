@@ -1,6 +1,9 @@
 #include "lab/load/load.h"
 
 #include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <future>
 #include <map>
 #include <span>
 #include <thread>
@@ -12,6 +15,10 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+/// How long after its timeout a client may still be in a call, such as a transaction's commit.
+constexpr std::chrono::seconds grace_period{60};
+constexpr std::chrono::seconds close_timeout{15};
+
 /// The job of a set of processes in the history.
 struct Role {
     const char* name;
@@ -20,6 +27,10 @@ struct Role {
     Stage stage;
     uint8_t flags = 0;
     uint32_t group = 0;
+
+    std::string process_name(uint32_t index) const {
+        return std::string(name) + "-" + std::to_string(index);
+    }
 };
 
 std::vector<Role> roles_of(const Shared& shared) {
@@ -45,6 +56,7 @@ std::vector<Role> roles_of(const Shared& shared) {
         {"heartbeat-member", 2 * all_types, consume_as_heartbeat_member, Stage::runs_to_end, 0, 3},
         {"share-member", 3 * all_types, consume_queue, Stage::runs_to_end, 0, 4},
         {"dead-letter-reader", all_types, finish_queue, Stage::runs_to_end, 0, 4},
+        {"admin", o.churn ? 1U : 0U, churn, Stage::runs_to_end},
     };
 }
 
@@ -70,7 +82,7 @@ uint32_t name_all(Shared& shared, const std::vector<Role>& roles) {
                                 .flags = role.flags,
                                 .process = next++,
                                 .group = role.group,
-                                .name = std::string(role.name) + "-" + std::to_string(i)});
+                                .name = role.process_name(i)});
     shared.history.add({.op = Op::name_process, .process = next, .name = "last reader"});
     return next;
 }
@@ -120,6 +132,22 @@ base::Result<std::vector<Partition>> find_partitions(const Options& options) {
     return absl::DeadlineExceededError("nobody tells of the topics");
 }
 
+/// Abandoned threads still use their libraries, whose exit handlers therefore must not run.
+void skip_exit_handlers() {
+    ::on_exit(
+        [](int exit_code, void*) {
+            std::fflush(nullptr);
+            std::_Exit(exit_code);
+        },
+        nullptr);
+}
+
+void report_abandoned(const std::vector<std::string>& clients, const char* step) {
+    for (const std::string& name : clients)
+        std::fprintf(stderr, "%s did not %s in time, and is abandoned\n", name.c_str(), step);
+    if (!clients.empty()) skip_exit_handlers();
+}
+
 }  // namespace
 
 Load::Load(std::unique_ptr<HistoryFile> history, const Options& options,
@@ -137,14 +165,31 @@ void Load::start_clients() {
     uint32_t next = 0;
     for (const Role& role : roles_of(*shared_))
         for (uint32_t i = 0; i < role.count; ++i)
-            threads_[role.stage].emplace_back(role.run, std::ref(*shared_), next++);
-    if (shared_->options.churn)
-        threads_[Stage::runs_to_end].emplace_back(churn, std::ref(*shared_));
+            start_thread(
+                role.stage, role.process_name(i),
+                [run = role.run, process = next++](Shared& shared) { run(shared, process); });
 }
 
-void Load::join(Stage stage) {
-    for (std::thread& thread : threads_[stage]) thread.join();
-    threads_[stage].clear();
+void Load::start_thread(Stage stage, std::string name, base::Function<void(Shared&)> work) {
+    threads_[stage].start(std::move(name), [history = history_, shared = shared_,
+                                            work = std::move(work)]() mutable { work(*shared); });
+}
+
+bool Load::wait_for(Stage stage) {
+    constexpr std::chrono::milliseconds poll_interval{50};
+    ClientThreads& threads = threads_[stage];
+    for (const auto until = shared_->deadline(); !shared_->is_over(until);)
+        if (threads.wait_for_work(Clock::now() + poll_interval)) return true;
+    if (threads.wait_for_work(Clock::now() + grace_period)) return true;
+    const std::vector<std::string> stuck = threads.abandon_working();
+    report_abandoned(stuck, "finish");
+    shared_->stuck += stuck.size();
+    return stuck.empty();
+}
+
+void Load::join_all() {
+    const auto until = Clock::now() + close_timeout;
+    for (auto& [stage, threads] : threads_) report_abandoned(threads.join(until), "close");
 }
 
 base::Result<std::unique_ptr<Load>> Load::start(const Options& options) {
@@ -154,18 +199,28 @@ base::Result<std::unique_ptr<Load>> Load::start(const Options& options) {
     return std::unique_ptr<Load>(new Load(std::move(history), options, std::move(partitions)));
 }
 
-Load::~Load() { stop_clients(); }
-
-void Load::stop_clients() {
-    shared_->given_up = true;  // first, so that readers notice that there are no `ends`
-    shared_->no_more_sends = shared_->no_more_input = shared_->read_all = shared_->end = true;
-    for (const Stage stage : {Stage::sends, Stage::transforms, Stage::consumes, Stage::runs_to_end})
-        join(stage);
+Load::~Load() {
+    stop_clients();
+    // The shared state owns the members of a lost cluster, whose destruction may block too.
+    threads_[Stage::runs_to_end].start("a member of the lost cluster",
+                                       [shared = std::move(shared_)] {});
+    join_all();
+    history_->flush().IgnoreError();  // end() reports a failure
 }
 
-void Load::abandon_cluster() {
+bool Load::stop_clients() {
+    shared_->given_up = true;  // first, so that readers notice that there are no `ends`
+    shared_->no_more_sends = shared_->no_more_input = shared_->read_all = shared_->end = true;
+    bool all_stopped = true;
+    for (const auto& [stage, threads] : threads_) all_stopped &= wait_for(stage);
+    join_all();
+    return all_stopped;
+}
+
+base::Status Load::abandon_cluster() {
     shared_->cluster_lost = true;
-    stop_clients();
+    if (stop_clients()) return base::ok();
+    return base::precondition("a client of the lost cluster did not stop");
 }
 
 void Load::resume_on(const cli::Common& standby, const std::vector<base::Offset>& ends) {
@@ -179,23 +234,43 @@ void Load::resume_on(const cli::Common& standby, const std::vector<base::Offset>
     start_clients();
 }
 
+Ends Load::find_ends() {
+    std::promise<Ends> promise;
+    std::future<Ends> ends = promise.get_future();
+    start_thread(
+        Stage::last_reader, "the query of end offsets",
+        [promise = std::move(promise)](Shared& shared) mutable { find_all_ends(shared, promise); });
+    return wait_for(Stage::last_reader) ? ends.get() : Ends(shared_->partitions.size(), {-1, -1});
+}
+
+bool Load::read_everything() {
+    std::promise<bool> promise;
+    std::future<bool> drained = promise.get_future();
+    start_thread(Stage::last_reader, "the last reader",
+                 [process = last_reader_, promise = std::move(promise)](Shared& shared) mutable {
+                     drain(shared, process, promise);
+                 });
+    return wait_for(Stage::last_reader) && drained.get();
+}
+
 base::Result<bool> Load::end(base::Function<void(const char*)> done) {
     shared_->no_more_sends = true;
-    join(Stage::sends);
+    wait_for(Stage::sends);
     done("answered");
-    if (!shared_->options.transformed_topics.empty()) shared_->ends = ends_of_all(*shared_);
+    if (!shared_->options.transformed_topics.empty()) shared_->input_ends = find_ends();
     shared_->no_more_input = true;
-    join(Stage::transforms);
+    wait_for(Stage::transforms);
     done("transformed");
-    shared_->ends = ends_of_all(*shared_);
+    shared_->ends = find_ends();
     shared_->read_all = true;
-    join(Stage::consumes);
+    wait_for(Stage::consumes);
     shared_->end = true;
-    join(Stage::runs_to_end);
+    wait_for(Stage::runs_to_end);
     done("consumed");
     // Without waiting for open transactions, `ends` may be too low, and the rest would seem lost.
-    const bool drained = !shared_->given_up && drain(*shared_, last_reader_);
+    const bool drained = !shared_->given_up && read_everything();
     done(drained ? "drained" : "not drained");
+    join_all();
     RETURN_IF_ERROR(history_->flush());
     return drained;
 }

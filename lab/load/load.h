@@ -1,18 +1,19 @@
 #pragma once
 #include <map>
 #include <memory>
-#include <thread>
+#include <string>
 #include <vector>
 
 #include "base/function.h"
 #include "base/status.h"
 #include "lab/checker/history_files.h"
+#include "lab/load/client_threads.h"
 #include "lab/load/shared.h"
 
 namespace lab::load {
 
 /// The order in which the clients of a load end.
-enum class Stage : uint8_t { sends, transforms, consumes, runs_to_end };
+enum class Stage : uint8_t { sends, transforms, consumes, runs_to_end, last_reader };
 
 /// Clients that produce, consume and commit, each in its own thread, and record what they observe.
 class Load {
@@ -33,12 +34,13 @@ class Load {
 
     /// Stops producing, lets all clients read to the end, and then reads everything once more.
     /// `done` is called after each phase. Returns false if not everything could be read in time.
+    /// A client that outlasts its timeout by far is abandoned, and counts as stuck.
     base::Result<bool> end(base::Function<void(const char* phase)> done);
     /// Makes an end() that is running in another thread return soon.
     void give_up() { shared_->given_up = true; }
 
-    /// Stops all clients without waiting for their cluster, which is gone.
-    void abandon_cluster();
+    /// Stops all clients without waiting for their cluster, which is gone. Fails if one is stuck.
+    base::Status abandon_cluster();
     /// After abandon_cluster(): starts them again on a standby whose partitions end at `ends`. Not
     /// for loads with transactions, compacted topics or a share group.
     void resume_on(const cli::Common& standby, const std::vector<base::Offset>& ends);
@@ -46,13 +48,20 @@ class Load {
   private:
     Load(std::unique_ptr<HistoryFile>, const Options&, std::vector<Partition>);
     void start_clients();
-    void stop_clients();
-    void join(Stage);
+    void start_thread(Stage, std::string name, base::Function<void(Shared&)> work);
+    /// Returns false if a client is stuck, as does wait_for().
+    bool stop_clients();
+    bool wait_for(Stage);
+    /// Waits briefly for the clients to close.
+    void join_all();
+    Ends find_ends();
+    bool read_everything();
 
-    std::unique_ptr<HistoryFile> history_;
-    std::unique_ptr<Shared> shared_;
+    // An abandoned thread keeps these alive.
+    std::shared_ptr<HistoryFile> history_;
+    std::shared_ptr<Shared> shared_;
     uint32_t last_reader_ = 0;
-    std::map<Stage, std::vector<std::thread>> threads_;
+    std::map<Stage, ClientThreads> threads_;
 };
 
 }  // namespace lab::load

@@ -35,10 +35,9 @@ Membership::~Membership() {
 }
 
 cli::RdMessage Membership::poll(int wait_ms) {
-    cli::RdMessage message(rd_kafka_consumer_poll(client_.get(), wait_ms));
+    cli::RdMessage message = poll_consumer(shared_, process_, client_, wait_ms);
     if (!message || message->rkt == nullptr) return nullptr;
     const bool ends = message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
-    if (!ends && message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return nullptr;
     const uint32_t number =
         shared_.number_of(rd_kafka_topic_name(message->rkt), message->partition);
     if (number == shared_.partitions.size()) return nullptr;

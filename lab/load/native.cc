@@ -87,6 +87,7 @@ class NativeConsumer final : public Reader {
             for (const moldau::Record& record : records) on_record(partition, record);
         } catch (const moldau::Error& error) {
             shared_.log("process " + std::to_string(process_) + ": " + error.what());
+            record_poll_error(shared_, process_, error.code());
             if (error.code() == moldau::Error::offset_out_of_range && shared_.options.removal)
                 seek_to_beginning();
         }

@@ -48,12 +48,15 @@ class QueueMember {
         constexpr int32_t max_records = 500, wait_ms = 20;
         shared_.history.add({.op = Op::share_fetch, .phase = Phase::invoke, .process = process_});
         base::Bytes body;
-        ASSIGN_OR_RETURN(const auto response,
-                         sessions_.fetch(leader, partitions, max_records, wait_ms, body));
+        const auto response = sessions_.fetch(leader, partitions, max_records, wait_ms, body);
+        if (!response.ok()) {
+            record_poll_error(shared_, process_);
+            return response.status();
+        }
         held_.clear();
         base::Status first_error;
         cli::ShareAcknowledgements topics(1);
-        for (const auto& topic : response.responses)
+        for (const auto& topic : response->responses)
             for (const auto& partition : topic.partitions) {
                 first_error.Update(cli::check_error(partition, "share fetch"));
                 if (partition.acquired_records.empty()) continue;
@@ -64,6 +67,7 @@ class QueueMember {
                 topics[0].topic_id = topic.topic_id;
                 topics[0].partitions.push_back({partition.partition_index, std::move(batches)});
             }
+        if (!first_error.ok()) record_poll_error(shared_, process_);
         if (!topics[0].partitions.empty()) RETURN_IF_ERROR(acknowledge(leader, std::move(topics)));
         return first_error;
     }

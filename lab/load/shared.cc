@@ -104,6 +104,23 @@ void record_message(Shared& shared, uint32_t process, Op op, const ReadMessage& 
     ++shared.polled;
 }
 
+void record_poll_error(Shared& shared, uint32_t process, int code) {
+    shared.history.add({.op = Op::poll_error,
+                        .phase = Phase::info,
+                        .code = static_cast<int16_t>(code),
+                        .process = process});
+}
+
+cli::RdMessage poll_consumer(Shared& shared, uint32_t process, const cli::RdKafka& consumer,
+                             int wait_ms) {
+    cli::RdMessage message(rd_kafka_consumer_poll(consumer.get(), wait_ms));
+    if (!message || message->err == RD_KAFKA_RESP_ERR_NO_ERROR ||
+        message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF)
+        return message;
+    record_poll_error(shared, process, message->err);
+    return nullptr;
+}
+
 void record_commit(Shared& shared, uint32_t process, const std::map<uint32_t, int64_t>& offsets,
                    Phase phase, int64_t code) {
     for (const auto& [partition, offset] : offsets)

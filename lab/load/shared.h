@@ -2,6 +2,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <future>
 #include <map>
 #include <memory>
 #include <optional>
@@ -89,6 +90,9 @@ struct Partition {
     Use use = Use::plain;
 };
 
+/// The start and end offset of each partition; both -1 if they are unknown.
+using Ends = std::vector<std::pair<int64_t, int64_t>>;
+
 /// Counts of values by outcome.
 struct Counts {
     std::atomic<uint64_t> sent{0}, acknowledged{0}, in_doubt{0}, refused{0};
@@ -105,13 +109,13 @@ struct Shared {
     std::atomic<bool> no_more_sends{false};   // does not apply to transformers
     std::atomic<bool> given_up{false};        // all waits are abandoned
     std::atomic<bool> cluster_lost{false};    // members neither commit nor leave their group
-    std::atomic<bool> no_more_input{false};   // transformers stop once they have committed `ends`
+    std::atomic<bool> no_more_input{false};   // transformers stop at `input_ends`
     std::atomic<bool> end{false};             // stops members and watchers
     std::atomic<bool> read_all{false};        // consumers stop once they have read up to `ends`
     std::atomic<bool> queue_finished{false};  // stops the share group's members
-    /// The start and end offset of each partition. They are set before `no_more_input` and
-    /// `read_all`, but may be missing if the load is `given_up`.
-    std::vector<std::pair<int64_t, int64_t>> ends;
+    /// Set once, before `no_more_input` and `read_all` respectively. They may be missing if the
+    /// load is `given_up`.
+    Ends input_ends, ends;
     std::vector<uint64_t> next_values;  // by process; outlives a plain producer's restart
     /// By process: members of a lost cluster. Destroying one waits until its last commit expires.
     std::vector<std::unique_ptr<rd_kafka_t, DestroyWithoutClose>> abandoned_members;
@@ -119,7 +123,7 @@ struct Shared {
     std::atomic<uint64_t> committed{0}, aborted{0}, commits_in_doubt{0};  // transactions
     std::atomic<uint64_t> polled{0};
     std::atomic<uint64_t> fatal{0};  // producers that had to be recreated
-    /// Clients other than librdkafka that did not reach the end in time.
+    /// Clients that were abandoned, or, except for librdkafka, did not reach the end in time.
     std::atomic<uint64_t> stuck{0};
 
     /// A partition's number in the history, or `partitions.size()` if it is not one of the load's.
@@ -163,13 +167,14 @@ void finish_queue(Shared&, uint32_t process);
 /// Polls the end offsets of partitions.
 void watch_ends(Shared&, uint32_t process);
 /// Creates topics, adds partitions to them, and deletes them.
-void churn(Shared&);
+void churn(Shared&, uint32_t process);
 
-/// Returns each partition's start offset and last stable offset, once no transaction is open or all
-/// should have timed out. Both are -1 if they are not known by the deadline.
-std::vector<std::pair<int64_t, int64_t>> ends_of_all(Shared&);
-/// Reads all partitions up to `ends`. Returns false if any of them times out.
-bool drain(Shared&, uint32_t process);
+// These two set their result before they close their clients, which may block.
+/// Finds each partition's start offset and last stable offset, once no transaction is open or all
+/// should have timed out.
+void find_all_ends(Shared&, std::promise<Ends>& result);
+/// Reads all partitions up to `ends`. The result is false if any of them times out.
+void drain(Shared&, uint32_t process, std::promise<bool>& result);
 
 /// A message as it was received, from any client.
 struct ReadMessage {
@@ -179,6 +184,9 @@ struct ReadMessage {
 };
 ReadMessage read_message(uint32_t partition, const rd_kafka_message_t& message);
 void record_message(Shared&, uint32_t process, Op op, const ReadMessage& message);
+void record_poll_error(Shared&, uint32_t process, int code = 0);
+/// The next message or end of a partition, or null after `wait_ms`. Records errors.
+cli::RdMessage poll_consumer(Shared&, uint32_t process, const cli::RdKafka&, int wait_ms);
 /// Records a commit of offsets, by partition, for a client that does not expose its generation.
 void record_commit(Shared&, uint32_t process, const std::map<uint32_t, int64_t>& offsets, Phase,
                    int64_t code = 0);

@@ -2,6 +2,7 @@
 #include <random>
 #include <utility>
 
+#include "lab/load/client_threads.h"
 #include "lab/load/membership.h"
 #include "lab/load/shared.h"
 #include "lab/load/transactor.h"
@@ -32,6 +33,7 @@ class Transformer {
             if (!transact()) member_.rewind();
             inputs_.clear();
         }
+        begin_closing();
     }
 
   private:
@@ -82,7 +84,7 @@ class Transformer {
     /// Whether the group has committed all of its input.
     bool is_done() {
         if (!shared_.no_more_input) return false;
-        if (shared_.given_up) return true;  // `ends` may not be set
+        if (shared_.given_up) return true;  // `input_ends` may not be set
         const auto now = Clock::now();
         constexpr std::chrono::milliseconds poll_interval{500};
         if (now < next_poll_) return false;
@@ -90,7 +92,7 @@ class Transformer {
         next_poll_ = now + poll_interval;
         std::map<uint32_t, int64_t> ends;
         for (const uint32_t input : shared_.partitions_for(Use::transactional))
-            ends[input] = shared_.ends[input].second;
+            ends[input] = shared_.input_ends[input].second;
         if (member_.has_committed(ends)) return true;
         if (!shared_.is_over(until_)) return false;
         shared_.log("process " + std::to_string(process_) +

@@ -28,6 +28,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Outage, from, seconds, cause)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PartitionRun, name, sent, acknowledged, refused,
                                                 in_doubt, read, min_isr, replicas, leaderships,
                                                 outages)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ClientRun, kind, library, longest_wait_seconds, at,
+                                                waited_for, errors)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Latencies, from, until, acknowledged, failed,
                                                 p50_ms, p99_ms, max_ms)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FaultImpact, fault, before, during, after,
@@ -48,7 +50,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Run, scenario, text, command, cl
                                                 latencies, slice_seconds, whole, faults,
                                                 expectations, anomalies, anomaly_count, lost,
                                                 committed, placement, setup, machine,
-                                                risky_settings, not_copied)
+                                                risky_settings, not_copied, clients)
 
 std::string run_json(const Run& run) {
     return nlohmann::json(run).dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";

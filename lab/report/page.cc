@@ -32,6 +32,7 @@ std::string run_page(const Run& run) {
     body += timeline_section(run);
     body += anomalies_section(run);
     body += expectations_section(run);
+    body += clients_section(run);
     body += faults_section(run);
     body += partitions_section(run);
     body += repeat_section(run);

@@ -13,6 +13,7 @@
 #include "lab/report/outages.h"
 #include "lab/report/page.h"
 #include "lab/report/scale.h"
+#include "lab/report/summary.h"
 #include "lab/report/verdict.h"
 #include "lab/report/write.h"
 
@@ -98,6 +99,18 @@ TEST(Headline, NamesTheRecordsThatAFailoverLost) {
     EXPECT_THAT(headline(run), HasSubstr("The failover lost 5 of 11,999 acknowledged records"));
     run.verdict = Verdict::missed;
     EXPECT_THAT(headline(run), HasSubstr("The failover lost 5"));
+}
+
+TEST(Clients, AreInTheTextThePageAndTheJson) {
+    lab::Run run = a_run();
+    run.clients = {{"member", "librdkafka", 1.25, 10, "a commit", 1}, {"watcher", "librdkafka"}};
+    EXPECT_EQ(client_text(run.clients[0]),
+              "member (librdkafka) waited up to 1.25 s for a commit; 1 error");
+    EXPECT_EQ(client_text(run.clients[1]), "watcher (librdkafka) did not wait; 0 errors");
+    EXPECT_THAT(run_page(run), HasSubstr(">1.25 s</td><td>a commit</td>"));
+    const auto read = read_run(run_json(run));
+    ASSERT_TRUE(read.ok()) << read.status();
+    EXPECT_EQ(client_text(read->clients.at(0)), client_text(run.clients[0]));
 }
 
 TEST(Json, IsReadAsItWasWritten) {

@@ -56,6 +56,16 @@ struct PartitionRun {
     std::vector<Outage> outages;          // those of at least 50 ms, in order
 };
 
+/// The longest wait of the clients of one kind, and their errors.
+struct ClientRun {
+    std::string kind;     // "producer"
+    std::string library;  // "librdkafka"
+    double longest_wait_seconds = 0;
+    double at = -1;          // when that wait began
+    std::string waited_for;  // "a commit"; empty if no client waited
+    uint64_t errors = 0;
+};
+
 /// The latencies of the acknowledgements within an interval; all -1 if there were none.
 struct Latencies {
     double from = 0, until = 0;
@@ -148,6 +158,7 @@ struct Run {
     std::vector<BrokerRun> brokers;
     std::vector<Step> steps;
     std::vector<PartitionRun> partitions;
+    std::vector<ClientRun> clients;
     std::vector<Latencies> latencies;  // a row every `slice_seconds`
     Latencies whole;                   // over the whole load
     double slice_seconds = 0.25;

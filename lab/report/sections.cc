@@ -133,6 +133,15 @@ Html counts_row(const PartitionRun& one) {
         longest_outage(one).seconds == 0 ? "none" : time_text(longest_outage(one).seconds));
 }
 
+Html client_row(const ClientRun& one) {
+    return html(
+        "<tr><th scope=\"row\">{}</th><td>{}</td><td class=\"number\">{}</td><td>{}</td>"
+        "<td class=\"number\">{}</td><td class=\"number\">{}</td></tr>\n",
+        one.kind, one.library,
+        one.waited_for.empty() ? "none" : time_text(one.longest_wait_seconds), one.waited_for,
+        time_text(one.at), count_text(one.errors));
+}
+
 Html violation_row(const Violation& one) {
     return html(
         "<tr><td><strong>{}</strong><br><span class=\"muted\">{}</span></td><td>{}</td>"
@@ -206,6 +215,20 @@ Html expectations_section(const Run& run) {
         "<section>\n<h2>Expectations</h2>\n<div class=\"scroll panel\"><table>\n"
         "<thead><tr><td></td><th>Expected</th><th class=\"number\">Measured</th></tr></thead>"
         "\n<tbody>\n{}</tbody>\n</table></div>\n</section>\n",
+        rows);
+}
+
+Html clients_section(const Run& run) {
+    if (run.clients.empty()) return {};
+    Html rows;
+    for (const ClientRun& one : run.clients) rows += client_row(one);
+    return html(
+        "<section>\n<h2>Waits of each client</h2>\n<div class=\"scroll panel\"><table>\n"
+        "<thead><tr><th>Client</th><th>Library</th><th class=\"number\">Longest wait</th>"
+        "<th>For</th><th class=\"number\">At</th><th class=\"number\">Errors</th></tr></thead>\n"
+        "<tbody>\n{}</tbody>\n</table></div>\n<p class=\"muted\">A wait for records begins when "
+        "they are acknowledged. Errors are those that reach the application, after the "
+        "client's retries.</p>\n</section>\n",
         rows);
 }
 

@@ -15,6 +15,8 @@ Html timeline_section(const Run&, std::string_view heading = "What happened");
 /// Each broken promise with its records.
 Html anomalies_section(const Run&);
 Html expectations_section(const Run&);
+/// The longest wait and the errors of each kind of client.
+Html clients_section(const Run&);
 /// Latencies before, during and after each fault.
 Html faults_section(const Run&);
 Html partitions_section(const Run&);

@@ -75,6 +75,15 @@ bool has_config(const Run& run, const std::string& name, const std::string& valu
 
 }  // namespace
 
+std::string client_text(const ClientRun& client) {
+    const std::string wait = client.waited_for.empty()
+                                 ? "did not wait"
+                                 : "waited up to " + time_text(client.longest_wait_seconds) +
+                                       " for " + client.waited_for;
+    return client.kind + " (" + client.library + ") " + wait + "; " +
+           counted_text(client.errors, "error");
+}
+
 std::string recovery_text(const FaultImpact& fault) {
     if (fault.recovered_seconds < 0) return "Not all replicas came back in sync.";
     const std::string out = "All replicas were in sync " + time_text(fault.recovered_seconds);

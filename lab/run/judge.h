@@ -14,7 +14,7 @@ struct Ending {
     base::Status status;       // from Conductor::run()
     std::string failed;        // the first line that failed, or empty
     bool is_external = false;  // the lab did not start the brokers
-    uint64_t stuck = 0;        // clients other than librdkafka that did not read to the end
+    uint64_t stuck = 0;        // see load::Shared::stuck
     bool cut_short = false;    // by a signal, so no client was expected to read to the end
     std::string leaderless{};  // see LeaderlessTimer::finding()
 };

@@ -8,6 +8,13 @@
 namespace lab {
 namespace {
 
+/// `chosen` is the library that --client selects.
+std::string library_of(const std::string& kind, const std::string& chosen) {
+    if (kind == "producer" || kind == "writer" || kind == "consumer" || kind == "member")
+        return chosen;
+    return kind == "heartbeat-member" || kind == "share-member" ? "the lab's own" : "librdkafka";
+}
+
 class ResultsBuilder {
   public:
     ResultsBuilder(const Report& report, const Observations& observations, Run& run)
@@ -21,6 +28,7 @@ class ResultsBuilder {
             if (found != report_.partitions.end())
                 run_.partitions.push_back(partition(*found, observations_.leaders[i]));
         }
+        for (const ClientReport& one : report_.clients) run_.clients.push_back(client(one));
         for (const Recorder::Slice& one : observations_.slices)
             run_.latencies.push_back(row(one.from, one.until, one.latencies, one.failed));
         attribute_outages(run_);
@@ -70,6 +78,16 @@ class ResultsBuilder {
             out.outages.push_back({seconds(gap.from_ns), static_cast<double>(gap.length_ns) / 1e9,
                                    gap.initial ? Cause::start_up : Cause::unknown});
         return out;
+    }
+
+    ClientRun client(const ClientReport& seen) const {
+        const Gap& wait = seen.longest_wait;
+        return {.kind = seen.kind,
+                .library = library_of(seen.kind, run_.setup.client),
+                .longest_wait_seconds = static_cast<double>(wait.length_ns) / 1e9,
+                .at = seen.waited_for.empty() ? -1 : std::max(0.0, seconds(wait.from_ns)),
+                .waited_for = std::string(seen.waited_for),
+                .errors = seen.errors};
     }
 
     static Latencies row(double from, double until, const load::Histogram& latencies,

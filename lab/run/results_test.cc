@@ -71,6 +71,20 @@ TEST_F(ResultsTest, TheInitialLeaderLeadsFromTimeZero) {
     EXPECT_DOUBLE_EQ(partition.outages[0].from, 10);
 }
 
+TEST_F(ResultsTest, NamesTheLibraryOfEachKindOfClient) {
+    run_.setup.client = "Moldau's C++ client";
+    report_.clients = {{"producer", {began_ns + 10 * second_ns, 2 * second_ns}, "a commit", 3},
+                       {.kind = "watcher"}};
+    fill_results(report_, observations_, run_);
+    ASSERT_EQ(run_.clients.size(), 2);
+    EXPECT_EQ(run_.clients[0].library, "Moldau's C++ client");
+    EXPECT_DOUBLE_EQ(run_.clients[0].at, 10);
+    EXPECT_DOUBLE_EQ(run_.clients[0].longest_wait_seconds, 2);
+    EXPECT_EQ(run_.clients[0].errors, 3);
+    EXPECT_EQ(run_.clients[1].library, "librdkafka");
+    EXPECT_EQ(run_.clients[1].at, -1);
+}
+
 TEST_F(ResultsTest, LossesAreUnknownAfterAnIncompleteRead) {
     report_.findings.add({.anomaly = Anomaly::undrained});
     fill_results(report_, observations_, run_);

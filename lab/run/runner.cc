@@ -153,7 +153,7 @@ class Runner {
 
     base::Status move_to_standby() {
         const cli::Interruption interruption([this] { return interrupted(); });
-        load_->abandon_cluster();
+        RETURN_IF_ERROR(load_->abandon_cluster());
         ASSIGN_OR_RETURN(const auto standby, linked_->fail_over(topic_));
         load_->resume_on(target_->clients(), standby.ends);
         watch_->move_to(standby.brokers);

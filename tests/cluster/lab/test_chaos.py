@@ -31,6 +31,7 @@ def test_nothing_is_lost_doubled_or_reordered(tmp_path):
     code, report = chaos(tmp_path, "--minutes", 1, "--seed", SEED, "--faults", FAULTS)
     assert code == GOOD, f"MOLDAU_SEED={SEED}"
     assert report["anomalies"] == [] and report["faults"]
+    assert {"admin", "share-member", "transformer"} <= {client["kind"] for client in report["clients"]}
 
 
 def test_damage_on_one_node_loses_nothing_when_all_lose_power(tmp_path):
