@@ -21,7 +21,10 @@ moldau_embed(lab_texts lab
     scenario/ready/network-cut.lab scenario/ready/power-loss.lab scenario/ready/rolling-restart.lab
     scenario/ready/power-loss-one-stays-dark.lab scenario/ready/slow-disk.lab scenario/ready/zone-outage.lab
     scenario/ready/broker-gone-for-good.lab scenario/ready/scale-down.lab scenario/ready/scale-up.lab
-    scenario/ready/cluster-lost.lab)
+    scenario/ready/cluster-lost.lab scenario/ready/follower-disk-hangs.lab scenario/ready/leader-disk-hangs.lab
+    scenario/ready/controller-disk-hangs.lab scenario/ready/leader-cut-from-followers.lab
+    scenario/ready/planned-moves.lab scenario/ready/process-frozen.lab scenario/ready/machine-frozen.lab
+    scenario/ready/overloaded.lab)
 moldau_library(lab
     COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc

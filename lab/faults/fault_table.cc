@@ -6,6 +6,7 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
     request.is_observed = nullptr;
     switch (request.action) {
         case FaultAction::pause:
+        case FaultAction::freeze_machine:
             request.action = FaultAction::resume;
             break;
         case FaultAction::cut:

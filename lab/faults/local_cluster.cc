@@ -265,11 +265,11 @@ base::Status LocalCluster::discard(const std::vector<int32_t>& brokers) {
 }
 
 /// Kills the brokers as simultaneously as possible.
-base::Status LocalCluster::kill(const std::vector<int32_t>& brokers) {
+base::Status LocalCluster::kill(const std::vector<int32_t>& brokers, Scope scope) {
     std::vector<cli::local::Process> ending;
     for (const int32_t id : brokers)
         if (const auto process = member(id).folder.process()) {
-            cli::local::send_signal(*process, SIGKILL).IgnoreError();  // it may have just exited
+            signal(id, scope, SIGKILL).IgnoreError();  // it may have just exited
             ending.push_back(*process);
         }
     // Even its lowest-priority threads must run before it exits, which is slow on a busy machine.
@@ -303,13 +303,31 @@ base::Status LocalCluster::check_for_crashes() {
     return base::ok();
 }
 
-base::Status LocalCluster::signal(int32_t broker, int number) const {
+base::Status LocalCluster::signal(int32_t broker, Scope scope, int number) const {
     const auto process = member(broker).folder.process();
     if (!process) return base::precondition("broker " + std::to_string(broker) + " does not run");
-    RETURN_IF_ERROR(cli::local::send_signal(*process, number));
-    if (number == SIGSTOP &&
-        !cli::local::wait_until_paused(*process, steady_clock::now() + stop_timeout))
-        return base::precondition("broker " + std::to_string(broker) + " goes on");
+    return scope == Scope::machine ? cli::local::send_signal_to_group(*process, number)
+                                   : cli::local::send_signal(*process, number);
+}
+
+base::Status LocalCluster::suspend(int32_t broker, Scope scope) const {
+    RETURN_IF_ERROR(signal(broker, scope, SIGSTOP));
+    const auto process = member(broker).folder.process();
+    if (process && cli::local::wait_until_paused(*process, steady_clock::now() + stop_timeout))
+        return base::ok();
+    return base::precondition("broker " + std::to_string(broker) + " did not pause");
+}
+
+/// On a busy machine the last thread may stop seconds after the first. A pause of a given length
+/// does not wait for that, or it would last longer.
+base::Status LocalCluster::pause(const ActionRequest& request, Scope scope) const {
+    for (const int32_t id : request.brokers)
+        RETURN_IF_ERROR(request.seconds > 0 ? signal(id, scope, SIGSTOP) : suspend(id, scope));
+    return base::ok();
+}
+
+base::Status LocalCluster::resume(const std::vector<int32_t>& brokers) const {
+    for (const int32_t id : brokers) RETURN_IF_ERROR(signal(id, Scope::machine, SIGCONT));
     return base::ok();
 }
 
@@ -388,15 +406,15 @@ base::Status LocalCluster::dispatch(const ActionRequest& request) {
         case FaultAction::start:
             return start(request.brokers);
         case FaultAction::kill:
-            return kill(request.brokers);
+            return kill(request.brokers, Scope::process);
         case FaultAction::stop:
             return stop(request.brokers);
         case FaultAction::pause:
+            return pause(request, Scope::process);
+        case FaultAction::freeze_machine:
+            return pause(request, Scope::machine);
         case FaultAction::resume:
-            for (const int32_t id : request.brokers)
-                RETURN_IF_ERROR(
-                    signal(id, request.action == FaultAction::pause ? SIGSTOP : SIGCONT));
-            return base::ok();
+            return resume(request.brokers);
         case FaultAction::cut:
         case FaultAction::join:
             return link(request);

@@ -64,6 +64,9 @@ class LocalCluster : public Target {
     /// it, and a check that is cut short never succeeds, however often it is repeated.
     static constexpr std::chrono::seconds check_timeout{15};
 
+    /// The recipients of a signal: a broker's process alone, or its watchdog too.
+    enum class Scope : uint8_t { process, machine };
+
     LocalCluster(const std::string& path, const Setup& setup, base::Function<bool()> interrupted);
 
     base::Status dispatch(const ActionRequest&);
@@ -75,7 +78,7 @@ class LocalCluster : public Target {
     base::Status launch(const std::vector<int32_t>& brokers);
     base::Status start(const std::vector<int32_t>& brokers);
     base::Status stop(const std::vector<int32_t>& brokers) const;
-    base::Status kill(const std::vector<int32_t>& brokers);
+    base::Status kill(const std::vector<int32_t>& brokers, Scope = Scope::machine);
     base::Status lose_disks(const std::vector<int32_t>& brokers);
     /// Deletes the brokers' data; nothing restarts them until they are added again.
     base::Status discard(const std::vector<int32_t>& brokers);
@@ -84,7 +87,11 @@ class LocalCluster : public Target {
     base::Status inject_disk_fault(const ActionRequest&);
     base::Status free_disks(const std::vector<int32_t>& brokers);
     base::Status lose_power(const ActionRequest&);
-    base::Status signal(int32_t broker, int number) const;
+    base::Status signal(int32_t broker, Scope, int number) const;
+    /// Stops the broker, and waits until none of its threads runs.
+    base::Status suspend(int32_t broker, Scope) const;
+    base::Status pause(const ActionRequest&, Scope) const;
+    base::Status resume(const std::vector<int32_t>& brokers) const;
     base::Status link(const ActionRequest&) const;
 
     // In local_damage.cc.

@@ -1,6 +1,5 @@
 // LocalCluster's faults for brokers that are down, and how it brings those back.
 #include <chrono>
-#include <csignal>
 #include <filesystem>
 
 #include "base/contains.h"
@@ -32,7 +31,7 @@ base::Status LocalCluster::silence(const std::vector<int32_t>& brokers) {
         if (silences_.contains(id)) continue;
         Silence& silence = silences_[id];
         const auto process = member(id).folder.process();
-        if (process) RETURN_IF_ERROR(signal(id, SIGSTOP));
+        if (process) RETURN_IF_ERROR(suspend(id, Scope::machine));
         if (!process || !silence.adopt_sockets(process->pid)) without_sockets.push_back(id);
     }
     RETURN_IF_ERROR(kill(brokers));
@@ -49,9 +48,9 @@ std::string LocalCluster::backup_path(int32_t broker) const {
 
 /// A consistent copy, as a snapshot of the volume would be.
 base::Status LocalCluster::back_up(int32_t broker) const {
-    RETURN_IF_ERROR(signal(broker, SIGSTOP));
+    RETURN_IF_ERROR(suspend(broker, Scope::machine));
     base::Status status = copy_directory(member(broker).folder.data_path(), backup_path(broker));
-    status.Update(signal(broker, SIGCONT));
+    status.Update(resume({broker}));
     return status;
 }
 

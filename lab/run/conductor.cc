@@ -233,12 +233,12 @@ base::Status Conductor::inject(const Instruction& line) {
     if (line.verb == Verb::lose_power && !scenario_.acks_all) active.request.seconds = 1.5;
     step.detail = describe(step.brokers);
     last_ = step.brokers;
-    const bool is_timed_pause = line.verb == Verb::pause && line.seconds > 0;
+    const bool is_timed_pause = is_pause(line.verb) && line.seconds > 0;
     if (line.verb == Verb::restart) return restart(step.brokers);
     if (is_runbook_step(line.verb)) return run_runbook_step(info, active.request);
     if (line.verb == Verb::reassign || is_timed_pause) {
         base::Status done =
-            line.verb == Verb::reassign ? reassign(step.brokers) : pause(active.request);
+            line.verb == Verb::reassign ? reassign(step.brokers) : pause(info, active.request);
         steps_.back().healed = recorder_.now();
         return done;
     }
@@ -271,11 +271,11 @@ base::Status Conductor::restart(const std::vector<int32_t>& brokers) {
 }
 
 /// A pause shorter than a session, which must not cause any incorrect response.
-base::Status Conductor::pause(const ActionRequest& request) {
+base::Status Conductor::pause(const VerbInfo& info, const ActionRequest& request) {
     // The fault is active until the brokers resume, so that a signal does not leave them paused.
     active_.push_back({request, steps_.size() - 1, {}});
     RETURN_IF_ERROR(target_.execute(request));
-    screen_.note("paused broker " + cli::joined(request.brokers));
+    screen_.note(info.past_tense + ("broker " + cli::joined(request.brokers)));
     RETURN_IF_ERROR(wait(request.seconds));
     RETURN_IF_ERROR(target_.execute({FaultAction::resume, request.brokers}));
     active_.pop_back();

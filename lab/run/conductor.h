@@ -71,7 +71,7 @@ class Conductor {
 
     base::Status inject(const Instruction&);
     base::Status restart(const std::vector<int32_t>& brokers);
-    base::Status pause(const ActionRequest&);
+    base::Status pause(const VerbInfo&, const ActionRequest&);
     base::Status run_runbook_step(const VerbInfo&, const ActionRequest&);
     base::Status reassign(const std::vector<int32_t>& brokers);
     base::Status move_away_and_back(const std::vector<int32_t>& brokers);

@@ -52,6 +52,20 @@ Measured recovery(const Run& run, Statistic statistic) {
     return measured_time(percentile(all, share_of(statistic)));
 }
 
+/// A partition also appears leaderless while no broker responds, so such periods are skipped.
+Measured leader_changes(const Run& run) {
+    uint64_t changes = 0;
+    for (const PartitionRun& partition : run.partitions) {
+        int32_t leader = -1;
+        for (const Leadership& next : partition.leaderships) {
+            if (next.leader < 0) continue;
+            if (leader >= 0 && next.leader != leader) ++changes;
+            leader = next.leader;
+        }
+    }
+    return measured_count(changes);
+}
+
 Measured measured_placement(int64_t count) {
     if (count < 0) return {-1, "the run did not get as far as counting"};
     return measured_count(static_cast<uint64_t>(count));
@@ -85,6 +99,8 @@ Measured measured(const Expectation& expectation, const Run& run) {
             return measured_placement(run.placement.leader_spread);
         case Measure::under_replicated:
             return measured_placement(run.placement.under_replicated);
+        case Measure::leader_changes:
+            return leader_changes(run);
     }
     return {};
 }

@@ -29,6 +29,7 @@ enum class FaultAction : uint8_t {
     drop_responses,   // packets from that listener
     free_network,     // undoes both
     large_requests,   // more than the broker has memory for
+    freeze_machine,   // paused together with its watchdog
     silence,          // killed; packets to its ports are dropped until it starts
     launch,           // started, without waiting until it serves
     back_up_disk,     // its data directory is copied
@@ -64,7 +65,7 @@ enum class Damage : uint8_t {
 };
 
 /// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
-inline constexpr std::array<std::string_view, 40> action_names{
+inline constexpr std::array<std::string_view, 41> action_names{
     "start",
     "stop",
     "kill",
@@ -86,6 +87,7 @@ inline constexpr std::array<std::string_view, 40> action_names{
     "drop-answers",
     "free-network",
     "large-requests",
+    "freeze-machine",
     "silence",
     "launch",
     "back-up-disk",

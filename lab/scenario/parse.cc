@@ -75,6 +75,8 @@ constexpr std::array verbs{
              "answers are dropped of "},
     VerbInfo{"send large requests to", Verb::large_requests, FaultAction::large_requests,
              "sent large requests to "},
+    VerbInfo{"freeze machine of", Verb::freeze_machine, FaultAction::freeze_machine,
+             "froze the machine of "},
     VerbInfo{"silence", Verb::silence, FaultAction::silence, "silenced "},
     VerbInfo{"back up disk of", Verb::back_up_disk, FaultAction::back_up_disk,
              "backed up the disk of "},
@@ -144,6 +146,7 @@ constexpr std::array measures{
     Phrase<Measure>{"replica spread", Measure::replica_spread},
     Phrase<Measure>{"leader spread", Measure::leader_spread},
     Phrase<Measure>{"under-replicated", Measure::under_replicated},
+    Phrase<Measure>{"leader changes", Measure::leader_changes},
 };
 constexpr std::array statistics{
     Phrase<Statistic>{"p50", Statistic::p50},
@@ -438,7 +441,7 @@ base::Status Parser::details(Words& words, Instruction& to) const {
     if (to.verb == Verb::misconfigure) {
         ASSIGN_OR_RETURN(to.option, parse_option(words));
     }
-    if (to.verb == Verb::pause && words.take("for")) {
+    if (is_pause(to.verb) && words.take("for")) {
         ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
     }
     return base::ok();

@@ -223,10 +223,14 @@ base::Result<std::string> random_scenario(const RandomScenarioOptions& options) 
     std::ranges::shuffle(slots, random);
     const auto needed = static_cast<size_t>(options.minutes * 60 / seconds_per_fault);
     const size_t count = options.minutes > 0 ? std::max<size_t>(needed, 1) : slots.size();
+    // A generator of its own, so that a seed yields the same faults where machines can't freeze.
+    std::mt19937_64 pause_kinds(~options.seed);
     out += "wait until flowing, at most 2m\n";
     for (size_t i = 0; i < count; ++i) {
         const Slot& slot = slots[i < slots.size() ? i : random() % slots.size()];
-        const std::string lines = lines_of(slot.fault, options, settings.brokers, random);
+        std::string lines = lines_of(slot.fault, options, settings.brokers, random);
+        if (pause_kinds() % 2 == 0 && !options.is_external)
+            absl::StrReplaceAll({{"\npause ", "\nfreeze the machine of "}}, &lines);
         if (slot.is_possible) out += lines;
     }
     return out + "load 2s\nexpect lost = 0\n";

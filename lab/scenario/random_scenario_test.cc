@@ -88,6 +88,15 @@ TEST(RandomScenarioTest, AnExternalClusterRecoversBeforeTheNextFault) {
     EXPECT_THAT(generate(options), Not(HasSubstr("wait until led")));
 }
 
+TEST(RandomScenarioTest, APauseHitsAProcessOrItsMachine) {
+    RandomScenarioOptions options{.faults = {"short-pause"}, .minutes = 10};
+    const std::string local = generate(options);
+    EXPECT_THAT(local, HasSubstr("\npause the leader for 1s"));
+    EXPECT_THAT(local, HasSubstr("\nfreeze the machine of the leader for 1s"));
+    options.is_external = true;
+    EXPECT_THAT(generate(options), Not(HasSubstr("freeze")));
+}
+
 TEST(RandomScenarioTest, AllClocksMayBeWrongAtOnce) {
     EXPECT_THAT(generate({.faults = {"clock-ahead"}, .minutes = 10}),
                 HasSubstr("the clock of all"));

@@ -5,7 +5,10 @@ namespace lab {
 // The files in ready/.
 extern const std::string_view leader_killed_lab, controller_killed_lab, rolling_restart_lab,
     network_cut_lab, disk_full_lab, slow_disk_lab, power_loss_lab, power_loss_one_stays_dark_lab,
-    zone_outage_lab, scale_up_lab, scale_down_lab, broker_gone_for_good_lab, cluster_lost_lab;
+    zone_outage_lab, scale_up_lab, scale_down_lab, broker_gone_for_good_lab, cluster_lost_lab,
+    follower_disk_hangs_lab, leader_disk_hangs_lab, controller_disk_hangs_lab,
+    leader_cut_from_followers_lab, planned_moves_lab, process_frozen_lab, machine_frozen_lab,
+    overloaded_lab;
 
 const std::vector<ReadyScenario>& ready_scenarios() {
     static const std::vector<ReadyScenario> all{
@@ -22,6 +25,14 @@ const std::vector<ReadyScenario>& ready_scenarios() {
         {"scale-down", scale_down_lab},
         {"broker-gone-for-good", broker_gone_for_good_lab},
         {"cluster-lost", cluster_lost_lab},
+        {"follower-disk-hangs", follower_disk_hangs_lab},
+        {"leader-disk-hangs", leader_disk_hangs_lab},
+        {"controller-disk-hangs", controller_disk_hangs_lab},
+        {"leader-cut-from-followers", leader_cut_from_followers_lab},
+        {"planned-moves", planned_moves_lab},
+        {"process-frozen", process_frozen_lab},
+        {"machine-frozen", machine_frozen_lab},
+        {"overloaded", overloaded_lab},
     };
     return all;
 }

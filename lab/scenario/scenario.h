@@ -48,6 +48,7 @@ enum class Verb : uint8_t {
     drop_requests,   // packets to its controller listener
     drop_responses,  // packets from that listener
     large_requests,  // more at once than it has memory for
+    freeze_machine,  // as `pause`, but its watchdog stops too, so its sockets stay open
     silence,         // dies like a machine: no connection is closed or refused
     back_up_disk,
     restore_disk,     // from that backup
@@ -79,6 +80,9 @@ enum class Verb : uint8_t {
 
 /// Whether the verb adds brokers to the cluster, or takes them out of it.
 constexpr bool changes_brokers(Verb verb) { return verb >= Verb::add && verb <= Verb::destroy; }
+
+/// Whether the verb stops processes, which a later signal resumes.
+constexpr bool is_pause(Verb verb) { return verb == Verb::pause || verb == Verb::freeze_machine; }
 
 /// Whether the verb is an operator's command, which `heal` does not undo.
 constexpr bool is_runbook_step(Verb verb) {
@@ -118,6 +122,7 @@ enum class Measure : uint8_t {
     replica_spread,
     leader_spread,
     under_replicated,
+    leader_changes,
 };
 enum class Statistic : uint8_t { p50, p99, longest };
 enum class Compare : uint8_t { less, at_most, equal, at_least, more };

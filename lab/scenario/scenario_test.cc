@@ -221,7 +221,7 @@ TEST(Scenario, RejectsChangesOfVoters) {
 }
 
 TEST(Scenario, TheBuiltInScenariosAreValid) {
-    EXPECT_EQ(ready_scenarios().size(), 13U);
+    EXPECT_EQ(ready_scenarios().size(), 21U);
     for (const ReadyScenario& ready : ready_scenarios()) {
         const Scenario s = parsed(ready.text);
         EXPECT_TRUE(ready.text.starts_with("# ")) << ready.name;
@@ -263,6 +263,21 @@ TEST(Expectations, ThePlacementMustHaveBeenCounted) {
     EXPECT_TRUE(judged("expect replica spread <= 1", run).met);
     EXPECT_FALSE(judged("expect leader spread <= 1", run).met);
     EXPECT_TRUE(judged("expect under-replicated = 0", run).met);
+}
+
+TEST(Expectations, ALeaderThatReturnsAfterAGapHasNotChanged) {
+    lab::Run run = run_with({{}, {}});
+    run.partitions[0].leaderships = {{.leader = -1}, {.leader = 1}, {.leader = -1}, {.leader = 1}};
+    EXPECT_TRUE(judged("expect leader changes = 0", run).met);
+    run.partitions[1].leaderships = {{.leader = 1}, {.leader = -1}, {.leader = 2}, {.leader = 1}};
+    EXPECT_EQ(judged("expect leader changes = 0", run).measured, "2");
+}
+
+TEST(Scenario, AMachineFreezesUntilTheHealOrForATime) {
+    const Scenario s = parsed("freeze the machine of the leader\nfreeze the machine of it for 2s");
+    EXPECT_EQ(s.instructions.at(0).verb, Verb::freeze_machine);
+    EXPECT_EQ(s.instructions.at(0).seconds, 0);
+    EXPECT_EQ(s.instructions.at(1).seconds, 2);
 }
 
 TEST(Scenario, FailsOverOnceAndOnlyToAStandby) {

@@ -24,6 +24,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cerrno>
 #include <climits>
@@ -104,6 +105,17 @@ Fault fault() {
     return out;
 }
 
+/// Ends early with the fault, so that a disk can hang and then recover.
+void sleep_while_slow(long ms) {
+    constexpr long slice_ms = 100;
+    const int before = errno;
+    for (long left = ms; left > 0 && fault().is("slow"); left -= slice_ms) {
+        const timespec slice{0, std::min(left, slice_ms) * 1'000'000};
+        nanosleep(&slice, nullptr);
+    }
+    errno = before;
+}
+
 /// Sleeps if syncs are slow. Returns true if the sync must fail.
 bool apply_sync_fault(unsigned long inode) {
     const Fault now = fault();
@@ -114,10 +126,7 @@ bool apply_sync_fault(unsigned long inode) {
     long ms = 0;
     if (std::sscanf(now.text, "slow %ld", &ms) == 1) {
         note("F %lu\n", inode);
-        const int before = errno;
-        timespec time{ms / 1000, ms % 1000 * 1'000'000};
-        nanosleep(&time, nullptr);
-        errno = before;
+        sleep_while_slow(ms);
     }
     return false;
 }

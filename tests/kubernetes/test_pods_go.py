@@ -67,7 +67,9 @@ def test_a_pod_deleted_by_force_comes_back_at_once(tmp_path):
 def test_the_lab_breaks_pods(scenario, tmp_path):
     """As the ready scenarios have it, or says before it begins why that can't be."""
     wait_until_in_sync()
-    refusal = {**REFUSED, "network-cut": "cut is not possible here, because"}.get(scenario)
+    no_cut = "cut is not possible here, because"
+    refusal = {**REFUSED, "network-cut": no_cut, "leader-cut-from-followers": no_cut,
+               "overloaded": "pause is not possible here, because"}.get(scenario)
     assert (refusal or "Nothing was lost") in lab(scenario, tmp_path, code=2 if refusal else 0)
 
 

@@ -1,5 +1,6 @@
 """`moldau lab run`: the built-in scenarios, shortened, and faults that it must detect."""
 
+import contextlib
 import json
 import os
 import signal
@@ -12,7 +13,8 @@ import pytest
 from tests.harness.command import ERROR, OK, USAGE, environment, moldau
 from tests.harness.paths import BINARY, ROOT
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
-from tests.support.builtin_scenarios import READY, short
+from tests.support.builtin_scenarios import LOCAL, short
+from tests.support.workload import Workload
 
 BROKEN, MISSED = 1, 3
 
@@ -42,12 +44,17 @@ def processes_in(pattern):
 
 
 def serving_in(folder):
-    """The pids of the brokers in the folder, or None until all three run."""
-    found = processes_in(f"serve --config {folder}/.*server.properties")
-    return [int(pid) for pid in found] if len(found) == 3 else None
+    """The pids of the brokers in the folder, or None until all three run. Each shares a group with its watchdog."""
+    found = {os.getpgid(int(pid)) for pid in processes_in(f"serve --config {folder}/.*server.properties")}
+    return sorted(found) if len(found) == 3 else None
 
 
-@pytest.mark.parametrize("path", READY, ids=lambda path: path.stem)
+def leaders_of(cluster, topic):
+    described, = cluster("topic", "describe", topic, "-o", "json").json
+    return [partition["leader"] for partition in described["partitions"]]
+
+
+@pytest.mark.parametrize("path", LOCAL, ids=lambda path: path.stem)
 def test_nothing_is_lost(lab, tmp_path, path):
     result, report = lab(short(path), "--rate", 300)
     assert result.code == OK, result
@@ -87,6 +94,11 @@ def test_nothing_is_lost_with_moldaus_own_client(lab):
     assert result.code == OK, result
     assert report["verdict"] == "kept"
     assert "--client native" in report["command"]
+    clients = {client["kind"]: client for client in report["clients"]}
+    assert clients["producer"]["library"] == clients["consumer"]["library"] == "Moldau's C++ client"
+    assert clients["watcher"]["library"] == "librdkafka"
+    assert clients["producer"]["longest_wait_seconds"] > 0
+    assert "client  producer (Moldau's C++ client) waited up to" in result.out
 
 
 def test_nothing_is_lost_with_the_python_client(lab):
@@ -199,6 +211,19 @@ def test_a_load_ends_though_its_cluster_is_gone(cluster, tmp_path):
         cluster.local("kill", 0)
         load.terminate()
         assert load.wait(timeout=TIMEOUT_SECONDS) == ERROR
+
+
+def test_a_load_reads_a_partition_that_had_no_leader_when_it_ended(three, tmp_path):
+    three.start()
+    three("topic", "create", "single", "--partitions", 3, "-r", 1)
+    with contextlib.closing(Workload(tmp_path, three.address(), ["single"], "--producers", 0, "--members", 0)) as load:
+        wait_until(lambda: "phase" in load.counts(), "the load runs")
+        three.local("kill", 2)
+        wait_until(lambda: -1 in leaders_of(three, "single"), "a partition has no leader")
+        load.process.terminate()
+        wait_until(lambda: "waiting for the end offset" in load.log.read_text(encoding="utf-8"), "the load waits")
+        three.local("start", 2, "--detach")
+        assert load.process.wait(timeout=TIMEOUT_SECONDS) == OK, load.log.read_text(encoding="utf-8")
 
 
 def test_a_signal_ends_the_run_cleanly_with_a_partial_report(tmp_path):
