@@ -33,7 +33,8 @@ TEST(Process, CountsWhatItReads) {
 TEST(Process, CountsTheTimeOfAThread) {
     const double before = thread_cpu_seconds();
     while (thread_cpu_seconds() < before + 0.001) continue;
-    EXPECT_GE(process_use().cpu_seconds, thread_cpu_seconds());
+    const double of_thread = thread_cpu_seconds();
+    EXPECT_GE(process_use().cpu_seconds, of_thread);
 }
 
 }  // namespace
