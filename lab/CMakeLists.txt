@@ -71,8 +71,14 @@ moldau_test(lab_run_test
         cluster/leaders_test.cc cluster/reassignment_test.cc cluster/risks_test.cc faults/damage_test.cc
         faults/manual_step_test.cc faults/platform_test.cc faults/silence_test.cc live/picture_test.cc
         load/tally_test.cc run/judge_test.cc run/machine_monitor_test.cc run/results_test.cc run/setup_test.cc
-        cluster/placement_test.cc load/client_threads_test.cc scenario/random_scenario_test.cc
+        cluster/placement_test.cc scenario/random_scenario_test.cc
     DEPS lab)
+
+# Not linked to lab_load, for which the thread sanitizer would have to compile all of the CLI.
+moldau_test(lab_threads_test
+    SOURCES load/client_threads.cc load/client_threads_test.cc
+    DEPS base
+    THREADS)
 
 # Tests with a fake broker in the process. The thread sanitizer skips them: it would have to compile all of the CLI,
 # although the only threads are those of the fake broker and of librdkafka.
