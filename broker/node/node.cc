@@ -278,9 +278,10 @@ void Node::Parts::open_share_leaders() {
             rpc::call_share_drain(*forwarder, home(), leader, moves, ShareDrainGate::timeout,
                                   std::move(done));
         },
-        [this](metadata::ImagePtr image, ShareDrainGate::DeltaPtr delta) {
+        [this](metadata::ImagePtr image, ShareDrainGate::DeltaPtr delta,
+               std::chrono::milliseconds peer_delay) {
             produce_forwarding->on_metadata(*image, *delta);
-            follower->take(std::move(image), std::move(delta));
+            follower->take(std::move(image), std::move(delta), peer_delay);
         });
 }
 

@@ -50,12 +50,13 @@ MetadataFollower::MetadataFollower(const Settings& settings, io::Shards& shards,
       share_state_(share_state),
       locals_(locals) {}
 
-void MetadataFollower::take(metadata::ImagePtr image,
-                            std::shared_ptr<const metadata::Delta> delta) {
+void MetadataFollower::take(metadata::ImagePtr image, std::shared_ptr<const metadata::Delta> delta,
+                            std::chrono::milliseconds peer_delay) {
     if (stopping_) return;
     for (auto& local : locals_)
         local->shard.post([&to = *local, image] { to.update_newest(image); });
-    changes_.push_back({std::move(image), std::move(delta), home_.now() + kHandoverTimeoutMs});
+    changes_.push_back({std::move(image), std::move(delta),
+                        home_.now() + peer_delay.count() + kHandoverTimeoutMs});
     if (!busy_) next();
 }
 

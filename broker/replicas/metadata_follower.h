@@ -54,7 +54,9 @@ class MetadataFollower {
                      share::state::Coordinators&, std::vector<std::unique_ptr<Local>>& locals);
 
     /// What the controller tells its subscribers; on the home shard.
-    void take(metadata::ImagePtr, std::shared_ptr<const metadata::Delta>);
+    /// Handovers wait `peer_delay` longer, as other brokers may get the image that much later.
+    void take(metadata::ImagePtr, std::shared_ptr<const metadata::Delta>,
+              std::chrono::milliseconds peer_delay = {});
 
     /// This process was registered, with that epoch: from the image that knows it on, its replicas
     /// have a part in what goes on, and those that went to other brokers are deleted. Before the

@@ -55,6 +55,7 @@ void ShareDrainGate::submit(metadata::ImagePtr image, DeltaPtr delta) {
     if (changes.moves.empty()) return deliver_ready();
 
     held->draining_leaders = changes.moves.size();
+    held->deadline = home_.now() + timeout.count();
     held->timer = home_.after(timeout, [this, &expired = *held] {
         const auto fired = std::move(expired.timer);
         expired.draining_leaders = 0;
@@ -63,8 +64,9 @@ void ShareDrainGate::submit(metadata::ImagePtr image, DeltaPtr delta) {
     for (const auto& [leader, moves] : changes.moves)
         drain_(leader, moves, [this, weak = std::weak_ptr(held)] {
             const auto waiting = weak.lock();
-            if (waiting && waiting->draining_leaders > 0 && --waiting->draining_leaders == 0)
-                deliver_ready();
+            if (!waiting || waiting->draining_leaders == 0) return;
+            --waiting->draining_leaders;
+            deliver_ready();
         });
 }
 
@@ -86,12 +88,17 @@ void ShareDrainGate::deliver_ready() {
     while (!held_.empty() && held_.front()->draining_leaders == 0) {
         const auto ready = std::move(held_.front());
         held_.pop_front();
-        deliver_(std::move(ready->image), std::move(ready->delta));
+        const std::chrono::milliseconds left(
+            std::max<base::InstantMs>(ready->deadline - home_.now(), 0));
+        deliver_(std::move(ready->image), std::move(ready->delta), left);
     }
 }
 
 void ShareDrainGate::deliver_all() {
-    for (const auto& held : held_) held->draining_leaders = 0;
+    for (const auto& held : held_) {
+        held->draining_leaders = 0;
+        held->deadline = 0;
+    }
     deliver_ready();
 }
 

@@ -22,7 +22,9 @@ class ShareDrainGate {
     /// Runs share::Leaders::drain() on `leader`. `done` runs on the gate's shard, also on failure.
     using Drain = base::Function<void(base::BrokerId leader, const share::Moves&,
                                       base::Function<void()> done)>;
-    using Deliver = base::Function<void(metadata::ImagePtr, DeltaPtr)>;
+    /// Other brokers may hold the image for up to `peer_delay` longer.
+    using Deliver =
+        base::Function<void(metadata::ImagePtr, DeltaPtr, std::chrono::milliseconds peer_delay)>;
 
     /// From an image's arrival. With the handover that follows, it is less than a controlled
     /// shutdown waits.
@@ -38,7 +40,8 @@ class ShareDrainGate {
     struct Held {
         metadata::ImagePtr image;
         DeltaPtr delta;
-        size_t draining_leaders = 0;  // 0 once it has timed out
+        size_t draining_leaders = 0;   // 0 once it has timed out
+        base::InstantMs deadline = 0;  // 0: no broker holds it
         std::unique_ptr<io::Timer> timer = nullptr;
     };
 

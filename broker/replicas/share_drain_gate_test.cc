@@ -62,7 +62,8 @@ class ShareDrainGateTest : public testing::Test {
     io::FakeShards shards;
     metadata::ImagePtr image = metadata::Image::empty();
     metadata::ImagePtr delivered = image;
-    std::map<int, share::Moves> requested;  // by leader
+    std::chrono::milliseconds peer_delay{-1};  // of that image
+    std::map<int, share::Moves> requested;     // by leader
     std::map<int, base::Function<void()>> drained;
     ShareDrainGate gate{
         {0},
@@ -71,7 +72,9 @@ class ShareDrainGateTest : public testing::Test {
             requested[leader.value] = moves;
             drained[leader.value] = std::move(done);
         },
-        [this](metadata::ImagePtr next, const ShareDrainGate::DeltaPtr& delta) {
+        [this](metadata::ImagePtr next, const ShareDrainGate::DeltaPtr& delta,
+               std::chrono::milliseconds delay) {
+            peer_delay = delay;
             EXPECT_EQ(delta->base(), delivered) << "images keep their order";
             delivered = std::move(next);
         }};
@@ -111,6 +114,15 @@ TEST_F(ShareDrainGateTest, EachImageWaitsOnlyUntilItsTimeout) {
     EXPECT_EQ(held(), 1);
     shards.pass(500ms);
     EXPECT_EQ(held(), 0);
+}
+
+TEST_F(ShareDrainGateTest, AnImageThatPassesEarlyMayStillBeHeldByOtherBrokers) {
+    using namespace std::chrono_literals;
+    EXPECT_EQ(peer_delay, 0ms);
+    decide({elected(0, 0)});
+    shards.pass(300ms);
+    drained.at(1)();
+    EXPECT_EQ(peer_delay, ShareDrainGate::timeout - 300ms);
 }
 
 TEST_F(ShareDrainGateTest, AControlledShutdownWaits) {
