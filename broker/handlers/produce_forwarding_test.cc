@@ -189,6 +189,19 @@ TEST_F(ProduceForwardingTest, AFailedCallRedirectsTheClient) {
     EXPECT_THAT(errors, ElementsAre(not_leader));
 }
 
+TEST_F(ProduceForwardingTest, ACallThatWasNeverSentIsRetriedUntilForwardingEnds) {
+    elect(2);
+    send_batch();
+    respond(ErrorCode::network_exception);
+    pass(LeaderWatch::interval);
+    ASSERT_EQ(sent.size(), 2u);
+    respond(ErrorCode::network_exception);
+    view->end_forwarding();
+    pass(LeaderWatch::interval);
+    EXPECT_EQ(sent.size(), 2u);
+    EXPECT_THAT(errors, ElementsAre(not_leader));
+}
+
 TEST_F(ProduceForwardingTest, AFencedLeaderIsAbandoned) {
     elect(2);
     send_batch();

@@ -525,6 +525,7 @@ void Connection::close(const std::string& why) {
     pause_timer_.reset();
     held_.reset();
     exclusive_waits_.clear();
+    end_forwarding();  // a retry could land behind the batches of the client's next connection
     if (relay_) relay_->close();
     if (login_) login_->stop();
     if (close_hook_->run) close_hook_->run();

@@ -61,11 +61,11 @@ class ProduceForwarding::Transfer : public std::enable_shared_from_this<Transfer
         awaited_.reset();
         switch (outcome.error.code) {
             case not_leader_or_follower:
+            case network_exception:
                 if (!outcome.not_appended) redirect();  // otherwise check() retries it
                 return;
             // These concern the forwarding, which the client knows nothing of.
             case kOvertaken:
-            case network_exception:
             case cluster_authorization_failed:
             case unknown_topic_id:
                 return redirect();

@@ -155,6 +155,7 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
     if (!fields.ok()) return malformed_message();
     ASSIGN_OR_RETURN(out.topic, topic_of(name, id));
     if (out.partition && *out.partition == -1) out.partition.reset();
+    if (!out.forwarded) out.forwarded_for.reset();
     if (out.timeout.count() < 0) return base::invalid("timeout_ms must not be negative");
     if (out.timeout.count() == 0) out.timeout = kDefaultTimeout;
     if (out.has_batch == has_records) return base::invalid("batch or records is required");

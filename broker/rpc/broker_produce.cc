@@ -16,7 +16,7 @@ namespace broker::rpc {
 
 namespace {
 
-/// A call that fails ends with NETWORK_EXCEPTION, and its batch may be in the log.
+/// A call that fails ends with NETWORK_EXCEPTION.
 void call_produce(Forwarder& forwarder, io::Shard& from, base::BrokerId leader,
                   const ProduceAsk& request, const base::Slice& batch,
                   std::chrono::milliseconds timeout, base::Function<void(AppendOutcome)> done) {
@@ -29,7 +29,7 @@ void call_produce(Forwarder& forwarder, io::Shard& from, base::BrokerId leader,
                                : base::Result<AppendOutcome>(status);
             if (outcome.ok()) return done(*std::move(outcome));
             done({.error = {kafka::ErrorCode::network_exception, base::message(outcome.status())},
-                  .not_appended = false});
+                  .not_appended = never_reached_log(status)});
         });
 }
 

@@ -276,6 +276,11 @@ void Produce::forward(base::BrokerId leader) {
         });
 }
 
+bool never_reached_log(const base::Status& status) {
+    return transport::never_sent(status) || status.message() == not_taken ||
+           status.code() == absl::StatusCode::kResourceExhausted;
+}
+
 void Produce::forwarded(const base::Status& status, const grpc::ByteBuffer& reply) {
     AppendOutcome outcome;
     if (status.ok() && reply.Length() <= kMostReplyBytes) {
@@ -286,8 +291,7 @@ void Produce::forwarded(const base::Status& status, const grpc::ByteBuffer& repl
     const bool late = status.code() == absl::StatusCode::kDeadlineExceeded;
     outcome.error = {late ? ErrorCode::request_timed_out : ErrorCode::network_exception,
                      "the partition's leader: " + base::message(status)};
-    outcome.not_appended = transport::never_sent(status) || status.message() == not_taken ||
-                           status.code() == absl::StatusCode::kResourceExhausted;
+    outcome.not_appended = never_reached_log(status);
     ended(std::move(outcome));
 }
 

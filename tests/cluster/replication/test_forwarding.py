@@ -83,6 +83,8 @@ def test_a_producer_without_retries_sees_no_error(replicated):
 
 @OPEN_AND_SECURE
 def test_batches_are_forwarded_in_order_until_their_client_writes_to_the_new_leader(replicated):
+    with replicated.connect(0) as connection:
+        create_on(connection, "staying", [0])
     replicated("broker", "drain", 0)
     wait_until_led_by(replicated, 1)
     with as_librdkafka(replicated.connect(0)) as librdkafka:
@@ -91,8 +93,11 @@ def test_batches_are_forwarded_in_order_until_their_client_writes_to_the_new_lea
         assert produce(idempotent, TOPIC, batch(b"rejected", producer=(7, 0, 0)))[0] == NOT_LEADER
     values = [str(number) for number in range(20)]
     with replicated.connect(0) as previous, replicated.connect(1) as new:
-        previous.send(b"".join(request(produce_body(TOPIC, batch(value.encode()))) for value in values))
-        for _ in values:
+        # The first waits for its sync, so the others queue up behind it before any is forwarded.
+        bodies = [produce_body("staying", batch(b"local")),
+                  *(produce_body(TOPIC, batch(value.encode())) for value in values)]
+        previous.send(b"".join(map(request, bodies)))
+        for _ in bodies:
             previous.receive()
         assert produce(previous, TOPIC, batch(b"forwarded")) == (0, 20)
         assert produce(new, TOPIC, batch(b"direct")) == (0, 21)
