@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sched.h>
+#include <sys/eventfd.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -51,10 +52,12 @@ void become_watchdog_of(pid_t parent) {
 base::Result<std::unique_ptr<Watchdog>> Watchdog::start(Options options) {
     Descriptor status(::open("/proc/self/status", O_RDONLY | O_CLOEXEC));
     if (!status.is_open()) return errno_status(errno, "/proc/self/status");
+    Descriptor armed(::eventfd(0, EFD_CLOEXEC));
+    if (!armed.is_open()) return errno_status(errno, "eventfd");
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK) != 0) return errno_status(errno, "pipe");
-    std::unique_ptr<Watchdog> out(
-        new Watchdog(options, std::move(status), Descriptor(ends[0]), Descriptor(ends[1])));
+    std::unique_ptr<Watchdog> out(new Watchdog(options, std::move(status), std::move(armed),
+                                               Descriptor(ends[0]), Descriptor(ends[1])));
     // The child has its own copy of the stack. It can't exec, which would unshare the descriptors.
     std::vector<std::byte> stack(kWatchdogStackBytes);
     out->child_ = ::clone([](void* self) -> int { static_cast<Watchdog*>(self)->watch(); },
@@ -63,9 +66,11 @@ base::Result<std::unique_ptr<Watchdog>> Watchdog::start(Options options) {
     return out;
 }
 
-Watchdog::Watchdog(Options options, Descriptor status, Descriptor reports, Descriptor reporter)
+Watchdog::Watchdog(Options options, Descriptor status, Descriptor armed, Descriptor reports,
+                   Descriptor reporter)
     : options_(options),
       status_(std::move(status)),
+      armed_(std::move(armed)),
       reports_(std::move(reports)),
       reporter_(std::move(reporter)),
       parent_(::getpid()) {}
@@ -76,6 +81,8 @@ Watchdog::~Watchdog() {
     ::waitpid(child_, nullptr, 0);
 }
 
+void Watchdog::arm() { ::eventfd_write(armed_.get(), 1); }
+
 std::optional<Watchdog::Freeze> Watchdog::take_freeze() {
     Freeze freeze;
     if (::read(reports_.get(), &freeze, sizeof freeze) != sizeof freeze) return std::nullopt;
@@ -84,6 +91,7 @@ std::optional<Watchdog::Freeze> Watchdog::take_freeze() {
 
 void Watchdog::watch() const {
     become_watchdog_of(parent_);
+    if (eventfd_t count = 0; ::eventfd_read(armed_.get(), &count) != 0) ::_exit(1);
     for (FreezeDetector detector;; std::this_thread::sleep_for(kSampleInterval)) {
         const ProcessStatus status = read_process_status(status_.get());
         const DescriptorRange sockets{STDERR_FILENO + 1, status.descriptor_slots};

@@ -39,18 +39,21 @@ class Watchdog {
     Watchdog& operator=(const Watchdog&) = delete;
     ~Watchdog();
 
+    /// The watchdog does nothing before this call. From then on, the caller must take its reports.
+    void arm();
     /// Readable when take_freeze() has one.
     int descriptor() const { return reports_.get(); }
     /// The caller must pass its listeners to listen_again(). Does not block.
     std::optional<Freeze> take_freeze();
 
   private:
-    Watchdog(Options, Descriptor status, Descriptor reports, Descriptor reporter);
+    Watchdog(Options, Descriptor status, Descriptor armed, Descriptor reports, Descriptor reporter);
     /// The child's main function.
     [[noreturn]] void watch() const;
 
     const Options options_;
     const Descriptor status_;  // this process's /proc/PID/status
+    const Descriptor armed_;   // an eventfd
     const Descriptor reports_;
     const Descriptor reporter_;  // the other end of that pipe
     const pid_t parent_;

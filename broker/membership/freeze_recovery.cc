@@ -16,6 +16,7 @@ FreezeRecovery::FreezeRecovery(io::Shard& home, io::Watchdog& watchdog, Registra
 base::Status FreezeRecovery::start() {
     RETURN_IF_ERROR(watch_.start(watchdog_.descriptor()));
     recover();
+    watchdog_.arm();
     return base::ok();
 }
 

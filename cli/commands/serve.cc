@@ -121,7 +121,7 @@ void restrict_new_files(const broker::Settings& settings) {
         ::umask(::umask(0) | S_IRWXO);
 }
 
-/// Null if this node has no peers, or the system does not support one.
+/// Null if this node has no controller listener, or the system does not support one.
 std::unique_ptr<io::Watchdog> start_watchdog(const broker::Settings& settings) {
     constexpr int timeouts_per_session = 5;
     const auto port = io::port_of(settings.cluster.listen);

@@ -32,8 +32,10 @@ constexpr std::string_view folder_prefix = "broker-";
 
 std::string removed_path(const std::string& cluster_path) { return cluster_path + "/removed"; }
 
-/// The directory of the --config file of the process /proc/PID; empty if it has none.
+/// The directory of the --config file of the process /proc/PID; empty if it has none, or is a
+/// watchdog.
 fs::path config_directory_of(const fs::path& proc) {
+    if (is_watchdog(proc)) return {};
     std::ifstream arguments(proc / "cmdline");
     for (std::string argument; std::getline(arguments, argument, '\0');)
         if (argument == "--config" && std::getline(arguments, argument, '\0'))

@@ -14,6 +14,7 @@
 #include <string>
 
 #include "cli/local/folder.h"
+#include "cli/local/process.h"
 
 namespace cli::local {
 namespace {
@@ -60,7 +61,7 @@ std::string holder(uint16_t port) {
          process.increment(error)) {
         const std::string name = process->path().filename();
         if (name.find_first_not_of("0123456789") != std::string::npos) continue;
-        if (!holds(process->path(), socket)) continue;
+        if (!holds(process->path(), socket) || is_watchdog(*process)) continue;
         std::string program;
         std::getline(std::ifstream(process->path() / "comm"), program);
         const std::string stop = stop_command_for(name);

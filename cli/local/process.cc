@@ -33,7 +33,6 @@ std::string boot_id() {
 
 /// The parts of /proc/PID/stat that matter here: see proc(5).
 struct Stat {
-    std::string name;
     char state = '?';
     int64_t threads = 0;
     uint64_t start_ticks = 0;
@@ -54,12 +53,8 @@ std::optional<Stat> read_stat(pid_t pid) {
     // Fields 3, 20, 22 and 24 of the man page.
     constexpr size_t state = 0, threads = 17, start = 19, resident = 21;
     if (fields.size() <= resident) return std::nullopt;
-    const size_t name_start = text.find('(') + 1;
-    return Stat{.name = text.substr(name_start, name_end - name_start),
-                .state = fields[state][0],
-                .threads = std::stoll(fields[threads]),
-                .start_ticks = std::stoull(fields[start]),
-                .resident_pages = std::stoll(fields[resident])};
+    return Stat{fields[state][0], std::stoll(fields[threads]), std::stoull(fields[start]),
+                std::stoll(fields[resident])};
 }
 
 /// Threads stop one by one; /proc/PID/stat shows only the first.
@@ -103,9 +98,7 @@ std::optional<Process> orphaned_watchdog_of(const Process& ended) {
          entry.increment(error)) {
         pid_t pid = 0;
         if (!absl::SimpleAtoi(entry->path().filename().string(), &pid)) continue;
-        if (getpgid(pid) != ended.pid) continue;
-        if (const auto stat = read_stat(pid); stat && stat->name == io::Watchdog::kProcessName)
-            return Process::running(pid);
+        if (getpgid(pid) == ended.pid && is_watchdog(*entry)) return Process::running(pid);
     }
     return std::nullopt;
 }
@@ -182,6 +175,11 @@ std::optional<Look> look(const Process& process) {
         std::max(0.0, since_boot_seconds - static_cast<double>(stat->start_ticks) / ticks);
     out.resident_bytes = stat->resident_pages * sysconf(_SC_PAGESIZE);
     return out;
+}
+
+bool is_watchdog(const std::filesystem::path& proc_directory) {
+    return base::read_file(proc_directory / "comm").value_or("") ==
+           std::string(io::Watchdog::kProcessName) + "\n";
 }
 
 base::Status send_signal(const Process& process, int signal) {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -33,6 +34,9 @@ struct Look {
 };
 /// How a process does; nothing if it is gone (a zombie is gone).
 std::optional<Look> look(const Process& process);
+
+/// A watchdog has the command line and the descriptors of its broker.
+bool is_watchdog(const std::filesystem::path& proc_directory);
 
 /// kNotFound if it is gone. Never hits a stranger: the number is held while the start is compared.
 base::Status send_signal(const Process& process, int signal);

@@ -34,8 +34,8 @@ def refuses(address):
     host, port = address.split(":")
     try:
         socket.create_connection((host, int(port))).close()
-    except ConnectionRefusedError:
-        return True
+    except ConnectionError as error:  # a listener that is closing resets
+        return isinstance(error, ConnectionRefusedError)
     return False
 
 
@@ -56,11 +56,14 @@ def test_a_frozen_leader_looks_dead_until_it_resumes(three, is_controller):
     wait_until(lambda: any(f"broker {frozen} fenced: connection refused" in three.log(b) for b in others(frozen)),
                "it is fenced as a dead broker")
 
-    # Its session has not timed out, and still it must not acknowledge a record.
-    os.kill(pid, signal.SIGCONT)
+    # Its session has not timed out, and it can't learn of its successor. Still it must not acknowledge a record.
+    for other in others(frozen):
+        three.local("cut", frozen, other)
+    three.local("resume", frozen)
     wait_until(lambda: not refuses(three.address(frozen)), "it listens again")
     with three.connect(frozen) as connection:
         assert produce(connection, TOPIC, batch(b"b"), partition=partition, acks=1)[0] == NOT_LEADER
+    three.local("heal")
     wait_until_healthy(three)
     assert three.broker(frozen)["pid"] == pid
     assert "so its watchdog closed all connections" in three.log(frozen)
@@ -96,7 +99,7 @@ def test_the_watchdog_ends_with_its_broker(three):
     assert all(watchdog_of(pid) for pid in pids)
     os.kill(pids[0], signal.SIGKILL)
     wait_until(lambda: watchdog_of(pids[0]) is None, "the watchdog has ended")
-    assert refuses(three.address(0))
+    wait_until(lambda: refuses(three.address(0)), "its port is closed")
     three.local("pause", 1, "--machine")
     three.local("stop")
     assert not any(watchdog_of(pid) for pid in pids)
