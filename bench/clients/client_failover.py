@@ -26,7 +26,7 @@ from tests.harness.paths import ROOT
 REFERENCE = "librdkafka"
 # By the value of `lab run --client`.
 CLIENTS = {REFERENCE: "librdkafka", "native": "Moldau's C++ client", "python": "Moldau's Python client"}
-FAULTS = {"cut": "cut the leader from all", "freeze": "pause the leader"}
+FAULTS = {"cut": "cut the leader from all", "freeze": "freeze the machine of the leader"}
 FAULT_SECONDS, QUICK_FAULT_SECONDS = 30, 10
 # The controller fences a broker between two of its heartbeats, so the same client varies by one interval.
 TOLERANCE_SECONDS = 0.5

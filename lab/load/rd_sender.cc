@@ -3,6 +3,7 @@
 #include <array>
 
 #include "lab/checker/outcome.h"
+#include "lab/load/client_threads.h"
 
 namespace lab::load {
 namespace {
@@ -42,6 +43,7 @@ RdSender::~RdSender() {
         rd_kafka_flush(client_.get(), wait_ms);
     rd_kafka_purge(client_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
     while (pending() > 0) rd_kafka_poll(client_.get(), wait_ms);
+    if (shared_.no_more_sends && !transactional_) begin_closing();
 }
 
 bool RdSender::broken() const {

@@ -8,7 +8,8 @@ from tests.harness.paths import ROOT
 READY = sorted((ROOT / "lab/scenario/ready").glob("*.lab"))
 WHOLE = "MOLDAU_WHOLE_SCENARIOS" in os.environ
 # Local brokers run these only with MOLDAU_WHOLE_SCENARIOS. tests/cluster/replication/ tests the same faults.
-LONG = {"controller-disk-hangs", "follower-disk-hangs", "leader-cut-from-followers", "planned-moves"}
+# `overloaded` times its pauses, which a busy machine can stretch into a failover.
+LONG = {"controller-disk-hangs", "follower-disk-hangs", "leader-cut-from-followers", "overloaded", "planned-moves"}
 LOCAL = [path for path in READY if WHOLE or path.stem not in LONG]
 NO_TRANSACTIONS = "`transactions` and `churn` are possible only with brokers that the lab starts"
 # The lab's error for each scenario that it can't run in containers or pods.
