@@ -67,10 +67,12 @@ void Leaders::drain(io::Shard& from, const Moves& moves, base::Function<void()> 
     for (const auto& move : moves)
         by_shard[dependencies_.partitions.home(move.first).index()].insert(move);
     const auto all = std::make_shared<io::Barrier>(from, locals_.size(), std::move(done));
-    for (size_t i = 0; i < locals_.size(); ++i)
-        locals_[i]->shard.run([this, i, all, own = std::move(by_shard[i])]() mutable {
-            drain_shard(*locals_[i], std::move(own), [all] { all->arrive(); });
+    for (const auto& local : locals_) {
+        Moves& own = by_shard[local->shard.index()];
+        local->shard.run([this, &local = *local, all, own = std::move(own)]() mutable {
+            drain_shard(local, std::move(own), [all] { all->arrive(); });
         });
+    }
 }
 
 void Leaders::drain_shard(Local& local, Moves moves, base::Function<void()> done) {
