@@ -52,16 +52,18 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
     /// Only the first call has an effect.
     void try_addresses(const base::Result<Resolver::Addresses>& addresses) {
         if (!done_ || !endpoints_.empty()) return;
-        if (!addresses.ok()) return finish(base::unavailable(base::message(addresses.status())));
-        for (const auto& ip : *addresses) endpoints_.emplace_back(ip, port_);
-        try_next();
+        if (addresses.ok()) return try_all(*addresses);
+        if (absl::IsUnavailable(addresses.status()) && !previous_.empty())
+            return try_previous_addresses();
+        finish(base::unavailable(base::message(addresses.status())));
     }
+    void set_previous_addresses(Resolver::Addresses addresses) { previous_ = std::move(addresses); }
     /// For want of a current result. The peer may have moved, so a refusal proves nothing.
-    void try_previous_addresses(const Resolver::Addresses& addresses) {
-        if (!endpoints_.empty()) return;
-        failure_ = "the DNS lookup is slow, and the previous address accepts no connection";
+    void try_previous_addresses() {
+        if (!done_ || !endpoints_.empty()) return;
+        failure_ = "DNS is slow or down, and the previous address accepts no connection";
         rank_ = std::numeric_limits<int>::max();
-        try_addresses(addresses);
+        try_all(previous_);
     }
     void cancel() {
         done_ = nullptr;
@@ -69,6 +71,10 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
     }
 
   private:
+    void try_all(const Resolver::Addresses& addresses) {
+        for (const auto& ip : addresses) endpoints_.emplace_back(ip, port_);
+        try_next();
+    }
     void try_next() {
         if (next_ == endpoints_.size()) return finish(base::unavailable(failure_));
         const tcp::endpoint endpoint = endpoints_[next_++];
@@ -116,6 +122,7 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
     std::optional<Descriptor> socket_;
     Watch watch_;
     ConnectCallback done_;  // null once finished or cancelled
+    Resolver::Addresses previous_;
     std::vector<tcp::endpoint> endpoints_;
     size_t next_ = 0;
     std::string failure_ = "the host has no address";
@@ -167,10 +174,9 @@ class TcpConnecting final : public Connecting {
     void look_up(Shard& shard, const std::string& host) {
         auto previous = shared_resolver().resolve(host, result_);
         if (previous.addresses.empty()) return;
-        slow_lookup_ = shard.after(previous.slow_in,
-                                   [dialer = dialer_, addresses = std::move(previous.addresses)] {
-                                       dialer->try_previous_addresses(addresses);
-                                   });
+        dialer_->set_previous_addresses(std::move(previous.addresses));
+        slow_lookup_ =
+            shard.after(previous.slow_in, [dialer = dialer_] { dialer->try_previous_addresses(); });
     }
 
     const std::shared_ptr<Dialer> dialer_;

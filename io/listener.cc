@@ -120,6 +120,8 @@ base::Result<std::vector<tcp::endpoint>> resolve(const std::string& host, uint16
     tcp::resolver resolver(context);
     auto found = resolver.resolve(host, std::to_string(port),
                                   tcp::resolver::passive | tcp::resolver::numeric_service, error);
+    if (error == asio::error::host_not_found_try_again)
+        return base::unavailable(host + ": " + error.message());
     if (error) return base::precondition(host + ": " + error.message());
     std::vector<tcp::endpoint> endpoints;
     for (const auto& entry : found) endpoints.push_back(entry.endpoint());

@@ -17,8 +17,9 @@ struct Resolver::State {
     struct Host {
         std::optional<Clock::time_point> started_at;  // of the running lookup
         std::vector<std::weak_ptr<Waiter>> waiters;
-        base::Result<Addresses> result = Addresses{};  // of the previous lookup
-        std::chrono::milliseconds took{0};             // likewise
+        Addresses addresses;
+        base::Status status;                // of the previous lookup
+        std::chrono::milliseconds took{0};  // likewise
         std::optional<Clock::time_point> warned_at;
 
         std::chrono::milliseconds running_for() const {
@@ -43,7 +44,8 @@ struct Resolver::State {
     void finish(const std::string& name, const base::Result<Addresses>& result) {
         std::unique_lock lock(mutex);
         Host& host = hosts.at(name);
-        host.result = result;
+        host.status = result.status();
+        if (!absl::IsUnavailable(host.status)) host.addresses = result.value_or(Addresses{});
         host.took = host.running_for();
         host.started_at.reset();
         const auto waiters = std::exchange(host.waiters, {});
@@ -83,10 +85,11 @@ Resolver::Previous Resolver::resolve(const std::string& host, const std::weak_pt
     }
     std::erase_if(entry->waiters, [](const auto& other) { return other.expired(); });
     entry->waiters.push_back(waiter);
-    Previous previous{.addresses = entry->result.ok() ? *entry->result : Addresses{},
-                      .was_slow = entry->took >= state_->slow_after,
-                      .slow_in = std::max(state_->slow_after - entry->running_for(),
-                                          std::chrono::milliseconds(0))};
+    Previous previous{
+        .addresses = entry->addresses,
+        .was_slow = entry->took >= state_->slow_after || absl::IsUnavailable(entry->status),
+        .slow_in =
+            std::max(state_->slow_after - entry->running_for(), std::chrono::milliseconds(0))};
     if (entry->started_at) return previous;
     entry->started_at = State::Clock::now();
     lock.unlock();
@@ -102,9 +105,9 @@ std::optional<Resolver::Warning> Resolver::take_warning(const std::string& host)
     const auto now = State::Clock::now();
     if (entry.warned_at && now - *entry.warned_at < std::chrono::minutes(1)) return std::nullopt;
     const auto waited = std::max(entry.running_for(), entry.took);
-    if (entry.result.ok() && waited < state_->slow_after) return std::nullopt;
+    if (entry.status.ok() && waited < state_->slow_after) return std::nullopt;
     entry.warned_at = now;
-    return Warning{entry.result.status(), waited};
+    return Warning{entry.status, waited};
 }
 
 namespace {

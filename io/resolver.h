@@ -13,11 +13,11 @@ namespace io {
 
 /// Resolves host names in the background. A lookup can't be cancelled and may outlast the
 /// connection attempt that started it, so attempts share one lookup per host, and its result is
-/// kept for use while the next one is slow. Thread-safe.
+/// kept for use while DNS is slow or down. Thread-safe.
 class Resolver {
   public:
     using Addresses = std::vector<boost::asio::ip::address>;
-    /// Blocks. The message of an error starts with "HOST: ".
+    /// Blocks. The message of an error starts with "HOST: ". kUnavailable: DNS is down.
     using Lookup = std::function<base::Result<Addresses>(const std::string& host)>;
 
     class Waiter {
@@ -27,10 +27,10 @@ class Resolver {
         virtual void on_resolved(base::Result<Addresses>) = 0;
     };
 
-    /// The result of a host's previous lookup.
+    /// The result of a host's previous lookups.
     struct Previous {
-        Addresses addresses;  // empty if there was none, or if it failed
-        bool was_slow = false;
+        Addresses addresses;    // the last that DNS returned; empty if the name was unknown
+        bool was_slow = false;  // or DNS was down
         /// The time until the current lookup counts as slow; zero if it already does.
         std::chrono::milliseconds slow_in{0};
     };

@@ -50,8 +50,19 @@ TEST_F(ResolverTest, UsesThePreviousAddressWhileALookupIsSlow) {
     FakeDns dns(always_slow);
     dns.respond_with_ip("peer", "127.0.0.1");
     dial();
-    EXPECT_EQ(error(), "the DNS lookup is slow, and the previous address accepts no connection")
+    EXPECT_EQ(error(), "DNS is slow or down, and the previous address accepts no connection")
         << "a refusal would get the peer fenced";
+}
+
+TEST_F(ResolverTest, KeepsTheAddressWhileNoNameServerResponds) {
+    FakeDns dns(never_slow);
+    dns.respond_with_ip("peer", "127.0.0.1");
+    for (int attempt = 0; attempt < 2; ++attempt) {
+        dial();
+        dns.respond("peer", base::unavailable("peer: try again"));
+        EXPECT_EQ(error(), "DNS is slow or down, and the previous address accepts no connection");
+    }
+    EXPECT_TRUE(shared_resolver().resolve("peer", {}).was_slow) << "gRPC must not resolve it";
 }
 
 TEST_F(ResolverTest, UsesAChangedAddressAtOnceIfTheLookupIsFast) {
@@ -63,7 +74,7 @@ TEST_F(ResolverTest, UsesAChangedAddressAtOnceIfTheLookupIsFast) {
     EXPECT_FALSE(shared_resolver().take_warning("peer"));
 }
 
-TEST_F(ResolverTest, ForgetsTheAddressAndWarnsOnceWhenALookupFails) {
+TEST_F(ResolverTest, ForgetsTheAddressAndWarnsOnceWhenTheNameIsUnknown) {
     FakeDns dns(never_slow);
     dns.respond_with_ip("peer", "127.0.0.1");
     dial();

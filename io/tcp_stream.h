@@ -21,7 +21,8 @@ Descriptor open_socket(const boost::asio::ip::tcp::endpoint&);
 /// Sets an option whose value is an int. False on failure, with errno set.
 bool set_socket_option(int socket, int level, int name, int value);
 
-/// The addresses of a host, IPv4 first. Blocks. kFailedPrecondition if the name is unknown.
+/// The addresses of a host, IPv4 first. Blocks. kFailedPrecondition if the name is unknown,
+/// kUnavailable if no name server responds.
 base::Result<std::vector<boost::asio::ip::tcp::endpoint>> resolve(const std::string& host,
                                                                   uint16_t port);
 
