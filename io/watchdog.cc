@@ -89,6 +89,12 @@ std::optional<Watchdog::Freeze> Watchdog::take_freeze() {
     return freeze;
 }
 
+bool Watchdog::reap() {
+    if (child_ < 0 || ::waitpid(child_, nullptr, WNOHANG) == 0) return false;
+    child_ = -1;
+    return true;
+}
+
 void Watchdog::watch() const {
     become_watchdog_of(parent_);
     if (eventfd_t count = 0; ::eventfd_read(armed_.get(), &count) != 0) ::_exit(1);

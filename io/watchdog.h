@@ -45,6 +45,8 @@ class Watchdog {
     int descriptor() const { return reports_.get(); }
     /// The caller must pass its listeners to listen_again(). Does not block.
     std::optional<Freeze> take_freeze();
+    /// True once, after the child has ended. Does not block.
+    bool reap();
 
   private:
     Watchdog(Options, Descriptor status, Descriptor armed, Descriptor reports, Descriptor reporter);

@@ -121,6 +121,11 @@ void restrict_new_files(const broker::Settings& settings) {
         ::umask(::umask(0) | S_IRWXO);
 }
 
+void warn_of_no_watchdog(const std::string& cause) {
+    spdlog::warn("no watchdog, so clients wait for their timeouts if this process freezes: {}",
+                 cause);
+}
+
 /// Null if this node has no controller listener, or the system does not support one.
 std::unique_ptr<io::Watchdog> start_watchdog(const broker::Settings& settings) {
     constexpr int timeouts_per_session = 5;
@@ -130,8 +135,7 @@ std::unique_ptr<io::Watchdog> start_watchdog(const broker::Settings& settings) {
     auto watchdog = io::Watchdog::start(
         {.timeout = settings.cluster.session / timeouts_per_session, .peer_port = *port});
     if (watchdog.ok()) return *std::move(watchdog);
-    spdlog::warn("no watchdog, so clients wait for their timeouts if this process freezes: {}",
-                 base::message(watchdog.status()));
+    warn_of_no_watchdog(base::message(watchdog.status()));
     return nullptr;
 }
 
@@ -170,8 +174,11 @@ base::Status Serve::run() const {
                 node->cluster_id().c_str(), addresses.c_str());
     std::fflush(stdout);
     tell_manager("READY=1\nSTATUS=serves on " + addresses);
-    constexpr std::chrono::hours as_long_as_it_takes{1};
-    while (!signal) signal = signals.wait(as_long_as_it_takes);
+    while (!signal) {
+        if (watchdog && watchdog->reap())
+            warn_of_no_watchdog("it was killed; restart this node to get a new one");
+        signal = signals.wait(std::chrono::seconds(1));
+    }
     spdlog::info("stopping after signal {}", *signal);
     tell_manager("STOPPING=1");
     RETURN_IF_ERROR(node->stop());

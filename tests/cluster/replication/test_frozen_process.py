@@ -93,6 +93,14 @@ def test_the_option_keeps_connections_open(three):
     assert survives_a_freeze(three, 0)
 
 
+def test_a_broker_serves_and_warns_after_its_watchdog_is_killed(three):
+    start(three)
+    os.kill(watchdog_of(three.broker(0)["pid"]), signal.SIGKILL)
+    wait_until(lambda: "no watchdog" in three.log(0), "the broker has warned")
+    assert survives_a_freeze(three, 0)
+    assert three.log(0).count("no watchdog") == 1
+
+
 def test_the_watchdog_ends_with_its_broker(three):
     start(three)
     pids = [three.broker(broker)["pid"] for broker in ALL]
