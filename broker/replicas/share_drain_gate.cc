@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/replicas/assignments.h"
+#include "broker/replicas/changed_partitions.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
 
@@ -28,16 +29,11 @@ struct LeaderChanges {
 
 LeaderChanges leader_changes(const metadata::Image& image, const metadata::Delta& delta) {
     LeaderChanges changes;
-    for (const auto& [topic, change] : delta.topics())
-        for (const auto index : change.partitions) {
-            const base::TopicPartition id{topic, index};
-            const auto* before = delta.base()->partition(id);
-            if (before == nullptr) continue;
-            const metadata::Partition& after = *image.partition(id);
-            if (repairs_partition(image, *before, after)) return {.repairs = true, .moves = {}};
-            if (after.leader != before->leader && after.leader != metadata::kNoBroker)
-                changes.moves[before->leader].emplace(id, after.leader_epoch);
-        }
+    for (const auto& [id, before, after] : changed_partitions(image, delta)) {
+        if (repairs_partition(image, *before, *after)) return {.repairs = true, .moves = {}};
+        if (after->leader != before->leader && after->leader != metadata::kNoBroker)
+            changes.moves[before->leader].emplace(id, after->leader_epoch);
+    }
     return changes;
 }
 

@@ -3,6 +3,7 @@
 #include "base/bytes.h"
 #include "base/crc32c.h"
 #include "broker/replicas/assignments.h"
+#include "broker/replicas/changed_partitions.h"
 #include "metadata/features.h"
 
 namespace broker {
@@ -24,17 +25,13 @@ ClientKey client_key(std::string_view host, std::string_view client_id) {
 
 std::vector<LeaderMove> leader_moves(const metadata::Image& image, const metadata::Delta& delta) {
     std::vector<LeaderMove> moves;
-    for (const auto& [topic, change] : delta.topics())
-        for (const auto index : change.partitions) {
-            const base::TopicPartition id{topic, index};
-            const auto* before = delta.base()->partition(id);
-            const metadata::Partition& after = *image.partition(id);
-            if (before == nullptr || before->leader == after.leader) continue;
-            const bool planned = before->leader != metadata::kNoBroker &&
-                                 !has_dropped_out(image, after, before->leader);
-            moves.push_back({id, before->leader, after.leader,
-                             planned && orders_forwarded_batches(image.broker(after.leader))});
-        }
+    for (const auto& [id, before, after] : changed_partitions(image, delta)) {
+        if (before->leader == after->leader) continue;
+        const bool planned = before->leader != metadata::kNoBroker &&
+                             !has_dropped_out(image, *after, before->leader);
+        moves.push_back({id, before->leader, after->leader,
+                         planned && orders_forwarded_batches(image.broker(after->leader))});
+    }
     return moves;
 }
 

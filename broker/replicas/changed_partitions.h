@@ -1,0 +1,30 @@
+#pragma once
+#include <vector>
+
+#include "base/ids.h"
+#include "metadata/delta.h"
+#include "metadata/image.h"
+
+namespace broker {
+
+/// Points into the delta's base and into the image that follows it.
+struct ChangedPartition {
+    base::TopicPartition id;
+    const metadata::Partition* before = nullptr;
+    const metadata::Partition* after = nullptr;
+};
+
+/// The partitions that the delta changes, except those that it creates. `image` is its result.
+inline std::vector<ChangedPartition> changed_partitions(const metadata::Image& image,
+                                                        const metadata::Delta& delta) {
+    std::vector<ChangedPartition> changed;
+    for (const auto& [topic, change] : delta.topics())
+        for (const auto index : change.partitions) {
+            const base::TopicPartition id{topic, index};
+            if (const auto* before = delta.base()->partition(id))
+                changed.push_back({id, before, image.partition(id)});
+        }
+    return changed;
+}
+
+}  // namespace broker
