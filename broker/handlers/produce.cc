@@ -145,7 +145,7 @@ class Produce : public std::enable_shared_from_this<Produce> {
             };
         const auto batch = data.records ? writable(data.records->bytes()) : base::MutableView();
         if (is_forwardable(batch)) {
-            ask.sender = Sender{client_key(call_->client_host, call_->client_id)};
+            ask.sender = Sender{client()};
             call_->leader_view->on_forwardable_batch();
         }
         ++left_;
@@ -157,6 +157,12 @@ class Produce : public std::enable_shared_from_this<Produce> {
                            if (!may_have_moved || !self->try_forward(t, p))
                                self->finished(t, p, done);
                        });
+    }
+
+    /// Hashed on first use, as only forwardable batches need it.
+    ClientKey client() {
+        if (!client_) client_ = client_key(call_->client_host, call_->client_id);
+        return *client_;
     }
 
     /// Producers with an id always retry, and those with acks=0 get no errors.
@@ -184,7 +190,7 @@ class Produce : public std::enable_shared_from_this<Produce> {
         ForwardedBatch batch{.partition = {topic->id, data.index},
                              .acks = request_.acks,
                              .timeout = std::chrono::milliseconds(std::max(request_.timeout_ms, 1)),
-                             .client = client_key(call_->client_host, call_->client_id),
+                             .client = client(),
                              .bytes = writable(data.records->bytes()),
                              .owner = call_->frame.memory};
         reply_.run_exclusively(
@@ -250,6 +256,7 @@ class Produce : public std::enable_shared_from_this<Produce> {
     Response response_;
     std::optional<TransactionalClient> transactional_;  // none: it named no transactional id
     std::optional<kafka::Error> why_no_transaction_;
+    std::optional<ClientKey> client_;
     size_t left_ = 0;
     bool failed_ = false;
     bool redirected_ = false;
