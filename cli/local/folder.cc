@@ -138,13 +138,11 @@ std::optional<Process> BrokerFolder::process() const {
 std::optional<std::string> BrokerFolder::running_copy() const {
     const std::string cluster_id = meta_property(data_path(), "cluster.id");
     if (cluster_id.empty()) return std::nullopt;
-    std::error_code error;
-    for (fs::directory_iterator proc("/proc", error), end; !error && proc != end;
-         proc.increment(error)) {
-        const std::string other = config_directory_of(*proc).parent_path();
+    for (const fs::path& proc : process_directories()) {
+        const std::string other = config_directory_of(proc).parent_path();
         if (!other.empty() && !is_same_file(other, cluster_path_) &&
             meta_property(BrokerFolder(other, id_).data_path(), "cluster.id") == cluster_id &&
-            is_same_file(proc->path() / "ns/net", "/proc/self/ns/net"))
+            is_same_file(proc / "ns/net", "/proc/self/ns/net"))
             return other;
     }
     return std::nullopt;
@@ -233,11 +231,9 @@ std::string stop_command_for(const std::string& pid) {
         return "moldau " + local_command("stop", broker.parent_path());
     // The folder was deleted while the cluster ran.
     std::string command = "kill";
-    std::error_code error;
-    for (fs::directory_iterator proc("/proc", error), end; !error && proc != end;
-         proc.increment(error))
-        if (config_directory_of(*proc).parent_path() == broker.parent_path())
-            command += " " + proc->path().filename().string();
+    for (const fs::path& proc : process_directories())
+        if (config_directory_of(proc).parent_path() == broker.parent_path())
+            command += " " + proc.filename().string();
     return command;
 }
 

@@ -56,14 +56,11 @@ std::string holder(uint16_t port) {
     if (!inode) inode = listening_inode("/proc/net/tcp6", port);
     if (!inode) return "";
     const std::string socket = "socket:[" + *inode + "]";
-    std::error_code error;
-    for (fs::directory_iterator process("/proc", error), end; !error && process != end;
-         process.increment(error)) {
-        const std::string name = process->path().filename();
-        if (name.find_first_not_of("0123456789") != std::string::npos) continue;
-        if (!holds(process->path(), socket) || is_watchdog(*process)) continue;
+    for (const fs::path& process : process_directories()) {
+        if (!holds(process, socket) || is_watchdog(process)) continue;
+        const std::string name = process.filename();
         std::string program;
-        std::getline(std::ifstream(process->path() / "comm"), program);
+        std::getline(std::ifstream(process / "comm"), program);
         const std::string stop = stop_command_for(name);
         return program + " (process " + name + ")" +
                (stop.empty() ? "" : ", whose cluster ends with: " + stop);

@@ -93,12 +93,9 @@ bool wait_for_exit(const Process& process, std::chrono::steady_clock::time_point
 /// The watchdog of a launched process that has ended. It ends too as soon as it is scheduled.
 std::optional<Process> orphaned_watchdog_of(const Process& ended) {
     if (Process::running(ended.pid)) return std::nullopt;  // the number has been reused
-    std::error_code error;
-    for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
-         entry.increment(error)) {
-        pid_t pid = 0;
-        if (!absl::SimpleAtoi(entry->path().filename().string(), &pid)) continue;
-        if (getpgid(pid) == ended.pid && is_watchdog(*entry)) return Process::running(pid);
+    for (const auto& proc : process_directories()) {
+        const pid_t pid = std::stoi(proc.filename().string());
+        if (getpgid(pid) == ended.pid && is_watchdog(proc)) return Process::running(pid);
     }
     return std::nullopt;
 }
@@ -174,6 +171,16 @@ std::optional<Look> look(const Process& process) {
     out.uptime_seconds =
         std::max(0.0, since_boot_seconds - static_cast<double>(stat->start_ticks) / ticks);
     out.resident_bytes = stat->resident_pages * sysconf(_SC_PAGESIZE);
+    return out;
+}
+
+std::vector<std::filesystem::path> process_directories() {
+    std::vector<std::filesystem::path> out;
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
+         entry.increment(error))
+        if (pid_t pid = 0; absl::SimpleAtoi(entry->path().filename().string(), &pid))
+            out.push_back(entry->path());
     return out;
 }
 

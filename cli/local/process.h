@@ -35,6 +35,8 @@ struct Look {
 /// How a process does; nothing if it is gone (a zombie is gone).
 std::optional<Look> look(const Process& process);
 
+/// /proc/PID of each process.
+std::vector<std::filesystem::path> process_directories();
 /// A watchdog has the command line and the descriptors of its broker.
 bool is_watchdog(const std::filesystem::path& proc_directory);
 
