@@ -90,6 +90,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void wait_for_memory();
     void check_frame();
     bool is_response_overdue();
+    /// Drops the connection because of the client's behavior. Counted, and logged with a rate
+    /// limit.
+    void refuse(const std::string& why);
+
+    // In connection_close.cc.
     /// See GracefulClose::may_be_stalled().
     void close_if_stalled(base::InstantMs now);
     /// See GracefulClose::pause_left_ms().
@@ -100,9 +105,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void begin_close(base::InstantMs delay_ms);
     void delay_close(base::InstantMs delay_ms);
     void continue_close();
-    /// Drops the connection because of the client's behavior. Counted, and logged with a rate
-    /// limit.
-    void refuse(const std::string& why);
 
     Services& services_;
     Local& local_;
