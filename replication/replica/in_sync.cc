@@ -35,11 +35,15 @@ bool Replica::belongs(const Leader& leader, const Peer& peer, InstantMs now) con
     return may_join(leader, peer) && lag_ms(leader, peer, now) <= options_.lag_max_ms / 2;
 }
 
+/// Whether it is in the ISR, belongs there, and has an undamaged log.
+bool Replica::is_intact_member(const Leader& leader, const Peer& peer, InstantMs now) const {
+    return peer.in_isr && !peer.damaged && belongs(leader, peer, now);
+}
+
 /// Whether enough are in sync whose logs are whole. Who is about to join does not count yet.
 bool Replica::can_spare_the_damaged(const Leader& leader, InstantMs now) const {
-    const auto whole = std::ranges::count_if(leader.peers, [&](const Peer& p) {
-        return p.in_isr && !p.damaged && belongs(leader, p, now);
-    });
+    const auto whole = std::ranges::count_if(
+        leader.peers, [&](const Peer& p) { return is_intact_member(leader, p, now); });
     return static_cast<size_t>(whole) + (damaged_ ? 0 : 1) >= least_in_sync();
 }
 

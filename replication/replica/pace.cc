@@ -1,7 +1,6 @@
-// The leader's part: which replicas are too slow for the ISR, and whether it is cut off from them.
+// The leader's part: which replicas are too slow for the ISR.
 #include <algorithm>
 
-#include "base/contains.h"
 #include "replication/replica/replica.h"
 
 namespace replica {
@@ -45,36 +44,9 @@ void Replica::judge_pace(Peer& peer, InstantMs now) const {
 /// Whether enough are in sync that are neither slow nor damaged.
 bool Replica::can_spare_the_slow(const Leader& leader, InstantMs now) const {
     const auto fast = std::ranges::count_if(leader.peers, [&](const Peer& p) {
-        return p.in_isr && p.attached && !p.damaged && !p.is_slow() && belongs(leader, p, now);
+        return p.attached && !p.is_slow() && is_intact_member(leader, p, now);
     });
     return static_cast<size_t>(fast) + (damaged_ || slow_ ? 0 : 1) >= min_fast_replicas();
-}
-
-/// Too few are in sync, but the replicas that don't reach this leader do reach the controller. They
-/// are enough to commit without it, and one of them may be elected.
-bool Replica::is_isolated(const Leader& leader) const {
-    if (options_.isolated_ms == 0 || enough_in_sync()) return false;
-    size_t unreachable = 0;
-    bool has_successor = false;
-    for (const Peer& peer : leader.peers) {
-        if (peer.attached || peer.left || gone(peer.id) || base::contains(row_.offline, peer.id))
-            continue;
-        ++unreachable;
-        has_successor = has_successor || base::contains(row_.elr, peer.id);
-    }
-    return has_successor && unreachable >= least_in_sync();
-}
-
-bool Replica::stays_isolated(Leader& leader, InstantMs now) const {
-    if (!is_isolated(leader)) leader.isolated_at.reset();
-    else if (!leader.isolated_at) leader.isolated_at = now;
-    if (!leader.isolated_at) return false;
-    // After a restart the first connections may take long, as with slow DNS.
-    constexpr InstantMs first_contact_factor = 8;
-    const bool has_met_all = std::ranges::all_of(
-        leader.peers, [this](const Peer& p) { return p.session > 0 || gone(p.id); });
-    const InstantMs timeout_ms = options_.isolated_ms * (has_met_all ? 1 : first_contact_factor);
-    return now - *leader.isolated_at >= timeout_ms;
 }
 
 }  // namespace replica

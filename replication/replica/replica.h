@@ -366,6 +366,7 @@ class Replica {
     InstantMs lag_ms(const Leader&, const Peer&, InstantMs now) const;
     bool lags(const Leader&, const Peer&, InstantMs now) const;
     bool belongs(const Leader&, const Peer&, InstantMs now) const;
+    bool is_intact_member(const Leader&, const Peer&, InstantMs now) const;
     bool can_spare_the_damaged(const Leader&, InstantMs now) const;
     IsrChange leaving(const Leader&, const Peer&, InstantMs now) const;
     IsrChange left(const Peer&) const;
@@ -381,6 +382,8 @@ class Replica {
     void time_followers(Leader&, InstantMs now);
     void judge_pace(Peer&, InstantMs now) const;
     bool can_spare_the_slow(const Leader&, InstantMs now) const;
+
+    // isolation.cc
     bool is_isolated(const Leader&) const;
     bool stays_isolated(Leader&, InstantMs now) const;
 

@@ -26,7 +26,7 @@ moldau_test(replica_stories_test
 
 # A copy of the core with faults that can be switched on; see mutants/mutants.txt.
 moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/replication/replica replica
-    follower.cc in_sync.cc leader.cc pace.cc replica.cc report.cc)
+    follower.cc in_sync.cc isolation.cc leader.cc pace.cc replica.cc report.cc)
 moldau_test(replica_mutants_test
     SOURCES mutants/mutants_test.cc ${mutated}
     DEPS replica_sim_parts sim_tests
