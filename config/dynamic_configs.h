@@ -42,23 +42,4 @@ class DynamicConfigs {
     virtual bool keeps_deleted_topics_by_default() const = 0;
 };
 
-/// A cluster in which nothing was set at run time.
-class NoDynamicConfigs final : public DynamicConfigs {
-  public:
-    explicit NoDynamicConfigs(size_t brokers) : brokers_(brokers) {}
-
-    const Configs& topic_configs(std::string_view) const override { return empty_; }
-    const Configs& group_configs(std::string_view) const override { return empty_; }
-    const Configs& broker_configs(base::BrokerId) const override { return empty_; }
-    const Configs& cluster_configs() const override { return empty_; }
-    const SharedConfigs* shared_configs() const override { return nullptr; }
-    size_t broker_count() const override { return brokers_; }
-    bool balances_by_default() const override { return true; }
-    bool keeps_deleted_topics_by_default() const override { return true; }
-
-  private:
-    Configs empty_;
-    size_t brokers_;
-};
-
 }  // namespace config

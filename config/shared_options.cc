@@ -8,6 +8,7 @@
 #include "base/contains.h"
 #include "base/option_text.h"
 #include "config/broker_options.h"
+#include "config/no_dynamic_configs.h"
 #include "config/view.h"
 
 namespace config {
@@ -34,27 +35,6 @@ constexpr SharedOption kSharedOptions[] = {
     {"transaction.state.log.replication.factor"},
     {"unclean.leader.election.enable", SharedOption::Safer::disabled},
     {"write.caching", SharedOption::Safer::disabled},
-};
-
-/// A cluster without its configs: only what its built-in defaults depend on.
-class BuiltInDefaults final : public DynamicConfigs {
-  public:
-    explicit BuiltInDefaults(const DynamicConfigs& cluster) : cluster_(cluster) {}
-
-    const Configs& topic_configs(std::string_view) const override { return empty_; }
-    const Configs& group_configs(std::string_view) const override { return empty_; }
-    const Configs& broker_configs(base::BrokerId) const override { return empty_; }
-    const Configs& cluster_configs() const override { return empty_; }
-    const SharedConfigs* shared_configs() const override { return nullptr; }
-    size_t broker_count() const override { return cluster_.broker_count(); }
-    bool balances_by_default() const override { return cluster_.balances_by_default(); }
-    bool keeps_deleted_topics_by_default() const override {
-        return cluster_.keeps_deleted_topics_by_default();
-    }
-
-  private:
-    const DynamicConfigs& cluster_;
-    const Configs empty_;
 };
 
 std::vector<std::string_view> name_and_synonyms(const SharedOption& option) {
@@ -95,7 +75,7 @@ Configs SharedOption::entries_in(const Configs& configs) const {
 }
 
 std::string SharedOption::value_of(const Configs& entries, const DynamicConfigs& cluster) const {
-    const BuiltInDefaults defaults(cluster);
+    const NoDynamicConfigs defaults(cluster);
     return ConfigView(defaults, base::BrokerId{-1}, entries).broker(name).value.value_or("");
 }
 

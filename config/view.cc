@@ -8,6 +8,7 @@
 #include "config/broker_options.h"
 #include "config/group_options.h"
 #include "config/min_isr.h"
+#include "config/no_dynamic_configs.h"
 #include "config/option_rules.h"
 #include "config/shared_options.h"
 #include "config/topic_options.h"
@@ -89,7 +90,7 @@ ConfigEntry broker_entry(const base::Option& o, auto chain) {
 }
 
 const DynamicConfigs& no_dynamic_configs() {
-    static const NoDynamicConfigs none(0);
+    static const NoDynamicConfigs none;
     return none;
 }
 
