@@ -10,12 +10,19 @@ namespace broker {
 
 namespace {
 
-uint64_t missing_free_bytes(const replication::Partitions& partitions, size_t log_dir,
+std::optional<DiskSpace> disk_space(const replication::Partitions& partitions, size_t log_dir) {
+    std::error_code error;
+    const auto space = std::filesystem::space(partitions.log_dirs()[log_dir], error);
+    const auto free = partitions.free_bytes(log_dir);
+    if (error || !free.ok()) return std::nullopt;
+    return DiskSpace{space.capacity - space.free + space.available, *free};
+}
+
+uint64_t missing_free_bytes(const std::optional<DiskSpace>& space, uint64_t reserve_bytes,
                             int64_t min_free_percent) {
-    const auto space = partitions.fenced(log_dir) ? std::nullopt : disk_space(partitions, log_dir);
     if (!space) return 0;
-    const uint64_t wanted = partitions.reserve_bytes() +
-                            space->total_bytes / 100 * static_cast<uint64_t>(min_free_percent);
+    const uint64_t wanted =
+        reserve_bytes + space->total_bytes / 100 * static_cast<uint64_t>(min_free_percent);
     return wanted > space->free_bytes ? wanted - space->free_bytes : 0;
 }
 
@@ -33,12 +40,11 @@ std::vector<SpaceShortage::Stored> deleted_topics_in(const replication::Partitio
 
 }  // namespace
 
-std::optional<DiskSpace> disk_space(const replication::Partitions& partitions, size_t log_dir) {
-    std::error_code error;
-    const auto space = std::filesystem::space(partitions.log_dirs()[log_dir], error);
-    const auto free = partitions.free_bytes(log_dir);
-    if (error || !free.ok()) return std::nullopt;
-    return DiskSpace{space.capacity - space.free + space.available, *free};
+DiskSpaces disk_spaces(const replication::Partitions& partitions) {
+    DiskSpaces spaces;
+    for (size_t dir = 0; dir < partitions.log_dirs().size(); ++dir)
+        spaces.push_back(partitions.fenced(dir) ? std::nullopt : disk_space(partitions, dir));
+    return spaces;
 }
 
 std::vector<base::TopicId> SpaceShortage::topics_to_erase(uint64_t missing_bytes,
@@ -59,11 +65,13 @@ std::vector<base::TopicId> SpaceShortage::topics_to_erase(uint64_t missing_bytes
 }
 
 std::vector<base::TopicId> DeletedSpace::topics_to_erase(const metadata::Image& image,
+                                                         const DiskSpaces& spaces,
                                                          int64_t min_free_percent,
                                                          base::InstantMs now) {
     std::vector<base::TopicId> out;
-    for (size_t dir = 0; dir < partitions_.log_dirs().size(); ++dir) {
-        const uint64_t missing = missing_free_bytes(partitions_, dir, min_free_percent);
+    for (size_t dir = 0; dir < spaces.size(); ++dir) {
+        const uint64_t missing =
+            missing_free_bytes(spaces[dir], partitions_.reserve_bytes(), min_free_percent);
         if (missing == 0) {
             shortages_.erase(dir);
             continue;

@@ -14,8 +14,10 @@ struct DiskSpace {
     uint64_t free_bytes = 0;
 };
 
-/// Of a log directory's disk; nullopt if it can't be read. Blocks.
-std::optional<DiskSpace> disk_space(const replication::Partitions&, size_t log_dir);
+/// By log directory; nullopt if it is fenced, or its disk can't be read.
+using DiskSpaces = std::vector<std::optional<DiskSpace>>;
+/// Blocks.
+DiskSpaces disk_spaces(const replication::Partitions&);
 
 /// Chooses the deleted topics to erase while one disk is short of space. Pure.
 class SpaceShortage {
@@ -49,8 +51,8 @@ class DeletedSpace {
 
     /// The deleted topics that must be erased, the oldest first, to free `min_free_percent` of each
     /// log directory's disk beyond its reserve. Blocks.
-    std::vector<base::TopicId> topics_to_erase(const metadata::Image&, int64_t min_free_percent,
-                                               base::InstantMs now);
+    std::vector<base::TopicId> topics_to_erase(const metadata::Image&, const DiskSpaces&,
+                                               int64_t min_free_percent, base::InstantMs now);
 
   private:
     const replication::Partitions& partitions_;

@@ -77,8 +77,9 @@ void LoadReporter::add_disks(Round& round) {
     const bool all_cordoned = std::ranges::all_of(dirs, cordoned);
     // The controller sees a dynamic `*` itself, and without delay when it is removed.
     round.request.cordoned = all_cordoned && !metadata::cordoned_by_wildcard(*round.image, self);
+    const DiskSpaces spaces = disk_spaces(deps_.partitions);
     round.request.topics_to_erase = deleted_space_.topics_to_erase(
-        *round.image, configs.broker_int(config::kDeletedTopicMinFree), round.began_ms);
+        *round.image, spaces, configs.broker_int(config::kDeletedTopicMinFree), round.began_ms);
     std::vector<std::string> volumes;
     int64_t total = 0, free = 0;
     for (size_t i = 0; i < dirs.size(); ++i) {
@@ -88,7 +89,7 @@ void LoadReporter::add_disks(Round& round) {
         if (deps_.partitions.fenced(i) || (!all_cordoned && cordoned(dirs[i])) ||
             std::ranges::any_of(volumes, same))
             continue;
-        const auto space = disk_space(deps_.partitions, i);
+        const auto& space = spaces[i];
         if (!space) return;
         volumes.push_back(dirs[i]);
         total += static_cast<int64_t>(space->total_bytes);
