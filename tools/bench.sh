@@ -23,7 +23,7 @@ partitions | transactions) exec /usr/bin/python3 -m bench.suite.run --only "$wan
 esac
 for module in broker.scale broker.schemas clients.client clients.client_failover clients.python_producer controller.controller \
     groups.groups replication.failover replication.link replication.profile_leader replication.small_batches \
-    security.security storage.compaction; do
+    replication.slow_disk security.security storage.compaction; do
     [[ $wanted != "${module#*.}" ]] || exec /usr/bin/python3 -m "bench.$module" "$@"
 done
 if ((!ran)); then

@@ -42,14 +42,15 @@ def figures(report: dict[str, Any]) -> dict[str, Any]:
             "recovered_s": -1 if -1 in recovered else max(recovered, default=-1)}
 
 
-class Bench(Benchmark):
-    name, port = "failover", 22290
+class LabBenchmark(Benchmark):
+    """Runs the lab against nodes that it starts itself."""
+
+    port = 22290
     empty_result: dict[str, Any] = {"runs": {}}
 
     def __init__(self, options: argparse.Namespace) -> None:
         super().__init__(options)
-        self.result["notes"] = options.note
-        self.reports = self.folder / "failover"
+        self.reports = self.folder / self.name
         self.reports.mkdir(exist_ok=True)
 
     def on_bad_disks(self, side: Nodes) -> Nodes:
@@ -58,14 +59,13 @@ class Bench(Benchmark):
             return KafkaOnBadDisks(program, side.libraries, side.folder, self.port)
         return MoldauOnBadDisks(program, program, side.folder, self.port)
 
-    def lab(self, nodes: Nodes, scenario: str, name: str) -> dict[str, Any]:
-        """Runs a scenario against running nodes, and returns its report."""
-        injector = FaultInjector(nodes, self.reports)
+    def lab(self, injector: FaultInjector, text: str, name: str) -> dict[str, Any]:
+        """Runs a scenario against the injector's running nodes, and returns its report."""
+        nodes = injector.nodes
         injector.start()
-        text = (ROOT / "lab" / "scenario" / "ready" / f"{scenario}.lab").read_text(encoding="utf-8")
         if self.options.quick:
             text = re.sub(r"^load .*$", "load 3s", text, flags=re.MULTILINE)
-        file = self.reports / f"{scenario}.lab"
+        file = self.reports / f"{name}.lab"
         file.write_text(injector.commands() + text, encoding="utf-8")
         report = self.reports / name
         (report / "report.json").unlink(missing_ok=True)
@@ -81,16 +81,25 @@ class Bench(Benchmark):
             raise RuntimeError(f"the run says nothing: {data['why']}")
         return data
 
+
+class Bench(LabBenchmark):
+    name = "failover"
+
+    def __init__(self, options: argparse.Namespace) -> None:
+        super().__init__(options)
+        self.result["notes"] = options.note
+
     def measure(self, side: Nodes, scenario: str, number: int) -> None:
         """Saves the results so far, even after a failure or an interruption."""
         name = f"{scenario}-{side.name.replace(' ', '-')}-{number + 1}"
         progress(name)
         network: Any = links.Network(ALL) if scenario == "network-cut" else contextlib.nullcontext()
         nodes = self.on_bad_disks(side) if scenario in DISK_SCENARIOS else side
+        text = (ROOT / "lab" / "scenario" / "ready" / f"{scenario}.lab").read_text(encoding="utf-8")
         try:
             with network as nodes.network, nodes:
                 start(nodes)
-                found = figures(self.lab(nodes, scenario, name))
+                found = figures(self.lab(FaultInjector(nodes, self.reports), text, name))
             self.result["runs"].setdefault(scenario, {}).setdefault(side.name, []).append(found)
             progress(f"  longest outage {found['outage_s']:.2f} s, {found['lost']} lost")
         except (OSError, RuntimeError, subprocess.SubprocessError) as error:
