@@ -41,7 +41,7 @@ moldau_library(lab
         run/conductor.cc run/healing.cc run/judge.cc run/machine_monitor.cc run/recorder.cc run/replicas.cc
         run/resizing.cc run/results.cc run/runner.cc run/setup.cc run/target_selection.cc run/temporary_folder.cc
         scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc scenario/random_scenario.cc
-        scenario/drawing.cc scenario/mistakes.cc scenario/ready.cc scenario/words.cc
+        scenario/drawing.cc scenario/mistakes.cc scenario/ready.cc scenario/vocabulary.cc scenario/words.cc
         shims/power_loss.cc
     APART ${lab_texts}
     DEPS
