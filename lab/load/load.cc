@@ -19,9 +19,13 @@ using Clock = std::chrono::steady_clock;
 constexpr std::chrono::seconds grace_period{60};
 constexpr std::chrono::seconds close_timeout{15};
 
+constexpr const char* librdkafka = "librdkafka";
+constexpr const char* last_reader_name = "last reader";
+
 /// The job of a set of processes in the history.
 struct Role {
     const char* name;
+    std::string library;
     uint32_t count;
     void (*run)(Shared&, uint32_t process);
     Stage stage;
@@ -41,22 +45,25 @@ std::vector<Role> roles_of(const Shared& shared) {
         return topics.empty() ? 0 : count;
     };
     const uint32_t all_types = o.dead_letter_topic.empty() ? 0 : 1;
+    const std::string chosen = client_name(o), own = "the lab's own";
     return {
         // These get the lowest numbers, so that some keys look like those of markers.
-        {"writer", if_any(o.compacted_topics, 1), write_keys, Stage::sends, plain},
-        {"transactional", if_any(o.transactional_topics, o.transactional_producers), transact,
-         Stage::sends, transactional},
-        {"producer", o.producers, produce, Stage::sends, plain},
-        {"transformer", if_any(o.transformed_topics, o.transformers), transform, Stage::transforms,
-         transactional, 2},
-        {"consumer", o.consumers, consume, Stage::consumes},
-        {"member", o.members, consume_in_group, Stage::runs_to_end, 0, 1},
-        {"watcher", o.watch_ends ? 1U : 0U, watch_ends, Stage::runs_to_end},
-        {"classic-member", all_types, consume_as_classic_member, Stage::runs_to_end, 0, 3},
-        {"heartbeat-member", 2 * all_types, consume_as_heartbeat_member, Stage::runs_to_end, 0, 3},
-        {"share-member", 3 * all_types, consume_queue, Stage::runs_to_end, 0, 4},
-        {"dead-letter-reader", all_types, finish_queue, Stage::runs_to_end, 0, 4},
-        {"admin", o.churn ? 1U : 0U, churn, Stage::runs_to_end},
+        {"writer", chosen, if_any(o.compacted_topics, 1), write_keys, Stage::sends, plain},
+        {"transactional", librdkafka, if_any(o.transactional_topics, o.transactional_producers),
+         transact, Stage::sends, transactional},
+        {"producer", chosen, o.producers, produce, Stage::sends, plain},
+        {"transformer", librdkafka, if_any(o.transformed_topics, o.transformers), transform,
+         Stage::transforms, transactional, 2},
+        {"consumer", chosen, o.consumers, consume, Stage::consumes},
+        {"member", chosen, o.members, consume_in_group, Stage::runs_to_end, 0, 1},
+        {"watcher", librdkafka, o.watch_ends ? 1U : 0U, watch_ends, Stage::runs_to_end},
+        {"classic-member", librdkafka, all_types, consume_as_classic_member, Stage::runs_to_end, 0,
+         3},
+        {"heartbeat-member", own, 2 * all_types, consume_as_heartbeat_member, Stage::runs_to_end, 0,
+         3},
+        {"share-member", own, 3 * all_types, consume_queue, Stage::runs_to_end, 0, 4},
+        {"dead-letter-reader", librdkafka, all_types, finish_queue, Stage::runs_to_end, 0, 4},
+        {"admin", librdkafka, o.churn ? 1U : 0U, churn, Stage::runs_to_end},
     };
 }
 
@@ -83,7 +90,7 @@ uint32_t name_all(Shared& shared, const std::vector<Role>& roles) {
                                 .process = next++,
                                 .group = role.group,
                                 .name = role.process_name(i)});
-    shared.history.add({.op = Op::name_process, .process = next, .name = "last reader"});
+    shared.history.add({.op = Op::name_process, .process = next, .name = last_reader_name});
     return next;
 }
 
@@ -150,6 +157,11 @@ void report_abandoned(const std::vector<std::string>& clients, const char* step)
 
 }  // namespace
 
+std::string client_name(const Options& options) {
+    if (!options.native) return librdkafka;
+    return options.python ? "Moldau's Python client" : "Moldau's C++ client";
+}
+
 Load::Load(std::unique_ptr<HistoryFile> history, const Options& options,
            std::vector<Partition> partitions)
     : history_(std::move(history)), shared_(new Shared{.options = options, .history = *history_}) {
@@ -159,6 +171,12 @@ Load::Load(std::unique_ptr<HistoryFile> history, const Options& options,
     shared_->next_values.resize(last_reader_);
     shared_->abandoned_members.resize(last_reader_);
     start_clients();
+}
+
+std::map<std::string, std::string> Load::libraries() const {
+    std::map<std::string, std::string> out{{last_reader_name, librdkafka}};
+    for (const Role& role : roles_of(*shared_)) out.emplace(role.name, role.library);
+    return out;
 }
 
 void Load::start_clients() {

@@ -15,6 +15,9 @@ namespace lab::load {
 /// The order in which the clients of a load end.
 enum class Stage : uint8_t { sends, transforms, consumes, runs_to_end, last_reader };
 
+/// The client library that the options select, as reports name it.
+std::string client_name(const Options&);
+
 /// Clients that produce, consume and commit, each in its own thread, and record what they observe.
 class Load {
   public:
@@ -27,6 +30,8 @@ class Load {
 
     /// The clients' state so far.
     const Shared& seen() const { return *shared_; }
+    /// The client library of each kind of client, such as "producer".
+    std::map<std::string, std::string> libraries() const;
     /// The latencies of the acknowledgements since the last call.
     Histogram take_latencies() { return shared_->latencies.take(); }
     /// The durations of partition stalls since the last call, measured as in the report.

@@ -92,5 +92,14 @@ TEST_F(LoadTest, SkipsTheFinalReadAfterGivingUp) {
     EXPECT_THAT(recorded_ops(), Not(Contains(Op::assign)));
 }
 
+TEST(LoadOptionsTest, NameTheClientLibrary) {
+    Options options;
+    EXPECT_EQ(client_name(options), "librdkafka");
+    options.native = GrpcAccess{};
+    EXPECT_EQ(client_name(options), "Moldau's C++ client");
+    options.python = true;
+    EXPECT_EQ(client_name(options), "Moldau's Python client");
+}
+
 }  // namespace
 }  // namespace lab::load

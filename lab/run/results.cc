@@ -8,13 +8,6 @@
 namespace lab {
 namespace {
 
-/// `chosen` is the library that --client selects.
-std::string library_of(const std::string& kind, const std::string& chosen) {
-    if (kind == "producer" || kind == "writer" || kind == "consumer" || kind == "member")
-        return chosen;
-    return kind == "heartbeat-member" || kind == "share-member" ? "the lab's own" : "librdkafka";
-}
-
 class ResultsBuilder {
   public:
     ResultsBuilder(const Report& report, const Observations& observations, Run& run)
@@ -83,7 +76,7 @@ class ResultsBuilder {
     ClientRun client(const ClientReport& seen) const {
         const Gap& wait = seen.longest_wait;
         return {.kind = seen.kind,
-                .library = library_of(seen.kind, run_.setup.client),
+                .library = observations_.libraries.at(seen.kind),
                 .longest_wait_seconds = static_cast<double>(wait.length_ns) / 1e9,
                 .at = seen.waited_for.empty() ? -1 : std::max(0.0, seconds(wait.from_ns)),
                 .waited_for = std::string(seen.waited_for),

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct Observations {
     int32_t min_isr = 1;
     std::vector<Recorder::Slice> slices;
     std::vector<std::vector<Watch::Change>> leaders;  // by partition
+    std::map<std::string, std::string> libraries;     // by kind of client
 };
 
 /// Fills in the partitions, latencies, fault impacts and anomalies of `run` from the observations

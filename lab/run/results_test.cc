@@ -72,7 +72,7 @@ TEST_F(ResultsTest, TheInitialLeaderLeadsFromTimeZero) {
 }
 
 TEST_F(ResultsTest, NamesTheLibraryOfEachKindOfClient) {
-    run_.setup.client = "Moldau's C++ client";
+    observations_.libraries = {{"producer", "Moldau's C++ client"}, {"watcher", "librdkafka"}};
     report_.clients = {{"producer", {began_ns + 10 * second_ns, 2 * second_ns}, "a commit", 3},
                        {.kind = "watcher"}};
     fill_results(report_, observations_, run_);

@@ -206,7 +206,7 @@ class Runner {
     Setup setup_of(cli::KafkaClient& client) const {
         Setup out{.acks = load_options().acks,
                   .rate = load_options().rate,
-                  .client = client_name(load_options())};
+                  .client = load::client_name(load_options())};
         const std::vector<std::string> names{"unclean.leader.election.enable", "write.caching"};
         const auto configs = client.retry([&]() -> base::Result<std::vector<cli::Config>> {
             ASSIGN_OR_RETURN(cli::Connection* const connection, client.any());
@@ -269,8 +269,12 @@ class Runner {
             if (!ending_.cut_short) RETURN_IF_ERROR(read);
         }
         if (!ending_.cut_short) ending_.stuck = load_->seen().stuck;
-        observations_ = {topic_, recorder.began_ns(), scenario_.min_isr, recorder.finish(),
-                         watch_->changes()};
+        observations_ = {topic_,
+                         recorder.began_ns(),
+                         scenario_.min_isr,
+                         recorder.finish(),
+                         watch_->changes(),
+                         load_->libraries()};
         run_.machine = recorder.machine();
         return base::ok();
     }

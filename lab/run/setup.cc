@@ -150,11 +150,6 @@ cli::Alteration queue_configs(const load::Options& options) {
                         {"errors.deadletterqueue.topic.name", options.dead_letter_topic}}};
 }
 
-std::string client_name(const load::Options& options) {
-    if (!options.native) return "librdkafka";
-    return options.python ? "Moldau's Python client" : "Moldau's C++ client";
-}
-
 base::Status check_native_client(const Scenario& scenario, bool starts_brokers) {
     if (!starts_brokers)
         return base::invalid(

@@ -27,9 +27,6 @@ load::Options load_for(const Scenario&, const std::string& first_topic);
 /// The configs of the load's share group.
 cli::Alteration queue_configs(const load::Options&);
 
-/// The client library of the load, as reports name it.
-std::string client_name(const load::Options&);
-
 /// Returns kInvalidArgument, with the reason, if the run can't use Moldau's own client.
 base::Status check_native_client(const Scenario&, bool starts_brokers);
 

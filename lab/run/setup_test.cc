@@ -55,15 +55,6 @@ TEST(SetupTest, TopicsInheritADefaultThatAMistakeCouldLower) {
     EXPECT_THAT(first_configs("min isr 3\nunregister broker 1\n", false), own_min_isr);
 }
 
-TEST(SetupTest, NamesTheClientOfTheLoad) {
-    load::Options options;
-    EXPECT_EQ(client_name(options), "librdkafka");
-    options.native = load::GrpcAccess{};
-    EXPECT_EQ(client_name(options), "Moldau's C++ client");
-    options.python = true;
-    EXPECT_EQ(client_name(options), "Moldau's Python client");
-}
-
 TEST(SetupTest, TheNativeClientNeedsLocalBrokersAndAcksAll) {
     EXPECT_TRUE(check_native_client(scenario_with("transactions"), true).ok());
     const auto elsewhere = check_native_client(scenario_with("acks all"), false);
