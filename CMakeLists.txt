@@ -35,7 +35,7 @@ add_custom_target(moldau_product ALL)
 add_dependencies(moldau_product moldau moldau_client)
 # What tests of whole processes run, and benchmarks: all but unit tests and simulations.
 add_custom_target(moldau_process_programs)
-add_dependencies(moldau_process_programs moldau moldau_disk_shim moldau_clock_shim moldau_sleep_shim grpc_example
-                 moldau_client moldau_load moldau_pipeline moldau_small_pipeline records_bench rights_bench
-                 registry_bench lab_report_of avro_verdicts)
+add_dependencies(moldau_process_programs moldau moldau_disk_shim moldau_clock_shim moldau_dns_shim moldau_sleep_shim
+                 grpc_example moldau_client moldau_load moldau_pipeline moldau_small_pipeline records_bench
+                 rights_bench registry_bench lab_report_of avro_verdicts)
 include(Install)

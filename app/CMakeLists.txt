@@ -1,6 +1,6 @@
 add_executable(moldau host_paths.cc main.cc)
 moldau_use_headers(moldau moldau_headers)
-add_dependencies(moldau moldau_disk_shim moldau_clock_shim)
+add_dependencies(moldau moldau_disk_shim moldau_clock_shim moldau_dns_shim)
 if(MOLDAU_STATIC_LIBRARIES)
     include(StaticLibraries)
     moldau_link_statically(moldau)

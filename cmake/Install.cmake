@@ -2,7 +2,7 @@
 # `cpack --config build/release/CPackConfig.cmake` makes that package, with what it depends on.
 install(TARGETS moldau RUNTIME DESTINATION bin)
 # Found beside the program by `moldau lab run`, which spoils disks and clocks with them.
-install(TARGETS moldau_disk_shim moldau_clock_shim LIBRARY DESTINATION lib/moldau)
+install(TARGETS moldau_disk_shim moldau_clock_shim moldau_dns_shim LIBRARY DESTINATION lib/moldau)
 # The client library, for find_package(moldau) and pkg-config.
 install(TARGETS moldau_client LIBRARY DESTINATION lib)
 install(DIRECTORY client/include/moldau DESTINATION include)

@@ -24,7 +24,7 @@ moldau_embed(lab_texts lab
     scenario/ready/cluster-lost.lab scenario/ready/follower-disk-hangs.lab scenario/ready/leader-disk-hangs.lab
     scenario/ready/controller-disk-hangs.lab scenario/ready/leader-cut-from-followers.lab
     scenario/ready/planned-moves.lab scenario/ready/process-frozen.lab scenario/ready/machine-frozen.lab
-    scenario/ready/overloaded.lab)
+    scenario/ready/overloaded.lab scenario/ready/slow-dns.lab)
 moldau_library(lab
     COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
@@ -32,7 +32,7 @@ moldau_library(lab
         commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
         faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
         faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
-        faults/platform.cc faults/silence.cc faults/target.cc faults/wall_clock.cc faults/linked_clusters.cc
+        faults/platform.cc faults/shim_time.cc faults/silence.cc faults/target.cc faults/linked_clusters.cc
         faults/local_mistakes.cc faults/subprocess.cc
         live/live_view.cc live/picture.cc
         report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
@@ -94,10 +94,11 @@ moldau_test(checker_sim
     DEPS lab_sim sim_tests
     LABELS sim)
 
-# Preloaded into brokers to inject disk and clock faults. They run before a sanitizer is initialized, so they use none.
-foreach(shim disk_shim clock_shim)
+# Preloaded into brokers to inject faults. They run before a sanitizer is initialized, so they use none.
+foreach(shim disk_shim clock_shim dns_shim)
     add_library(moldau_${shim} SHARED shims/${shim}.cc)
     set_target_properties(moldau_${shim} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+    target_include_directories(moldau_${shim} PRIVATE ${CMAKE_SOURCE_DIR})
     target_compile_options(moldau_${shim} PRIVATE ${MOLDAU_WARNINGS} -fno-sanitize=all)
     target_link_options(moldau_${shim} PRIVATE -fno-sanitize=all)
     target_link_libraries(moldau_${shim} PRIVATE dl)

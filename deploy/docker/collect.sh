@@ -12,8 +12,8 @@ source "$sources/deploy/bundling.sh"
 rm -rf "$root" "$folder/data"
 install -D -m 755 "$program" "$root/usr/bin/moldau"
 strip "$root/usr/bin/moldau"
-# With what spoils the disks and clocks of `moldau lab run`.
-for shim in "$(dirname "$program")"/libmoldau_{disk,clock}_shim.so; do
+# The libraries with which `moldau lab run` injects faults.
+for shim in "$(dirname "$program")"/libmoldau_{disk,clock,dns}_shim.so; do
     [[ ! -e $shim ]] || install -D -s -m 755 "$shim" "$root/usr/lib/moldau/${shim##*/}"
 done
 

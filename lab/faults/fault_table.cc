@@ -19,6 +19,7 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
             request.action = FaultAction::free_disk;
             break;
         case FaultAction::move_clock:
+        case FaultAction::slow_dns:
             request.seconds = 0;
             break;
         case FaultAction::drop_requests:

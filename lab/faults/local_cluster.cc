@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "absl/strings/str_replace.h"
 #include "base/file.h"
 #include "cli/local/faults.h"
 #include "cli/local/port_claim.h"
@@ -61,6 +62,14 @@ std::string addresses(const std::vector<cli::local::Member>& members,
         if (one.settings.controller)
             out += (out.empty() ? "" : ",") + ("127.0.0.1:" + std::to_string(one.settings.*port));
     return out;
+}
+
+/// Makes brokers address each other by a name, so that they depend on DNS. Clients don't.
+void address_by_name(std::vector<cli::local::Member>& members, std::string& voters) {
+    absl::StrReplaceAll({{"@127.0.0.1:", "@localhost:"}}, &voters);
+    for (cli::local::Member& one : members)
+        one.settings.set.push_back("advertised.listeners=CONTROLLER://localhost:" +
+                                   std::to_string(one.settings.controller_port));
 }
 
 }  // namespace
@@ -152,7 +161,8 @@ base::Status LocalCluster::start_all() {
             RETURN_IF_ERROR(one.folder.prepare(one.settings.controller));
             RETURN_IF_ERROR(note_all_safe(notes(id), one.folder.data_path()));
         }
-        if (setup_.clock_faults) RETURN_IF_ERROR(clock(id).make());
+        if (setup_.clock_faults) RETURN_IF_ERROR(clock_offset(id).make());
+        if (setup_.dns_faults) RETURN_IF_ERROR(dns_delay(id).make());
         ASSIGN_OR_RETURN(one.environment, environment(id));
     }
     return start(all());
@@ -160,17 +170,25 @@ base::Status LocalCluster::start_all() {
 
 base::Result<std::vector<std::string>> LocalCluster::environment(int32_t broker) const {
     std::vector<std::string> out;
-    std::string preloaded;
+    std::vector<std::string> shims;
     if (setup_.disk_faults) {
-        ASSIGN_OR_RETURN(preloaded, find_shim("disk"));
+        shims.emplace_back("disk");
         out = {"DISK_SHIM_NOTES=" + notes(broker),
                "DISK_SHIM_KEPT=" + member(broker).folder.data_path() + "/" + kept_folder,
                "DISK_SHIM_FAULT=" + fault_file(broker)};
     }
     if (setup_.clock_faults) {
-        ASSIGN_OR_RETURN(const std::string shim, find_shim("clock"));
+        shims.emplace_back("clock");
+        out.push_back("CLOCK_SHIM_FILE=" + clock_offset(broker).path());
+    }
+    if (setup_.dns_faults) {
+        shims.emplace_back("dns");
+        out.push_back("DNS_SHIM_FILE=" + dns_delay(broker).path());
+    }
+    std::string preloaded;
+    for (const std::string& kind : shims) {
+        ASSIGN_OR_RETURN(const std::string shim, find_shim(kind));
         preloaded += (preloaded.empty() ? "" : ":") + shim;
-        out.push_back("CLOCK_SHIM_FILE=" + clock(broker).path());
     }
     if (!preloaded.empty()) out.push_back("LD_PRELOAD=" + preloaded);
     return out;
@@ -183,8 +201,11 @@ std::string LocalCluster::fault_file(int32_t broker) const {
     return path_ + "/disk-" + std::to_string(broker) + ".fault";
 }
 
-WallClock LocalCluster::clock(int32_t broker) const {
-    return WallClock(path_ + "/clock-" + std::to_string(broker));
+ShimTime LocalCluster::clock_offset(int32_t broker) const {
+    return ShimTime(path_ + "/clock-" + std::to_string(broker));
+}
+ShimTime LocalCluster::dns_delay(int32_t broker) const {
+    return ShimTime(path_ + "/dns-" + std::to_string(broker));
 }
 
 base::Status LocalCluster::check_supported(FaultAction action) const {
@@ -206,7 +227,8 @@ base::Status LocalCluster::launch(const std::vector<int32_t>& brokers) {
         starting.push_back(member(id));
     }
     RETURN_IF_ERROR(cli::local::can_start(starting));
-    const std::string voters = cli::local::voters(members_);
+    std::string voters = cli::local::voters(members_);
+    if (setup_.dns_faults) address_by_name(starting, voters);
     for (const cli::local::Member& one : starting) {
         ASSIGN_OR_RETURN(cli::local::Started next, cli::local::start_broker(one, voters, true));
         launched_.insert_or_assign(one.folder.id(), std::move(next));
@@ -344,6 +366,15 @@ base::Status LocalCluster::link(const ActionRequest& request) const {
     return base::ok();
 }
 
+base::Status LocalCluster::set_shim_time(const ActionRequest& request) const {
+    for (const int32_t id : request.brokers) {
+        const ShimTime time =
+            request.action == FaultAction::move_clock ? clock_offset(id) : dns_delay(id);
+        RETURN_IF_ERROR(time.set(request.seconds));
+    }
+    return base::ok();
+}
+
 base::Status LocalCluster::inject_disk_fault(const ActionRequest& request) {
     const std::string text =
         request.action == FaultAction::slow_disk
@@ -437,9 +468,8 @@ base::Status LocalCluster::dispatch(const ActionRequest& request) {
         case FaultAction::fill_metadata:
             return fill_metadata(request);
         case FaultAction::move_clock:
-            for (const int32_t id : request.brokers)
-                RETURN_IF_ERROR(clock(id).move(request.seconds));
-            return base::ok();
+        case FaultAction::slow_dns:
+            return set_shim_time(request);
         case FaultAction::drop_requests:
         case FaultAction::drop_responses:
         case FaultAction::free_network:

@@ -14,9 +14,9 @@
 #include "cli/local/cluster.h"
 #include "lab/cluster/watch.h"
 #include "lab/faults/packets.h"
+#include "lab/faults/shim_time.h"
 #include "lab/faults/silence.h"
 #include "lab/faults/target.h"
-#include "lab/faults/wall_clock.h"
 #include "lab/load/shared.h"
 
 namespace lab {
@@ -29,8 +29,8 @@ class LocalCluster : public Target {
         int brokers = 3;
         int voters = 3;       // the first of them
         int max_brokers = 3;  // with those that are added later
-        /// Whether to preload the shims that disk and clock faults require.
-        bool disk_faults = false, clock_faults = false;
+        /// Whether to preload the shims that disk, clock and DNS faults require.
+        bool disk_faults = false, clock_faults = false, dns_faults = false;
         bool damages_disks = false;        // the scenario uses FaultAction::damage_disk
         bool secure = false;               // clients log in, over TLS
         std::vector<std::string> options;  // key=value
@@ -84,6 +84,8 @@ class LocalCluster : public Target {
     base::Status discard(const std::vector<int32_t>& brokers);
     /// Collects the exit statuses of child processes.
     void reap();
+    /// Sets the brokers' clock offset or DNS delay.
+    base::Status set_shim_time(const ActionRequest&) const;
     base::Status inject_disk_fault(const ActionRequest&);
     base::Status free_disks(const std::vector<int32_t>& brokers);
     base::Status lose_power(const ActionRequest&);
@@ -131,7 +133,8 @@ class LocalCluster : public Target {
     }
     std::string notes(int32_t broker) const;
     std::string fault_file(int32_t broker) const;
-    WallClock clock(int32_t broker) const;
+    ShimTime clock_offset(int32_t broker) const;
+    ShimTime dns_delay(int32_t broker) const;
     Packets packets() const { return Packets(path_ + "/iptables.log"); }
 
     std::string path_;
@@ -156,7 +159,7 @@ class LocalCluster : public Target {
     std::string unsettled_;  // as of the last check
 };
 
-/// Finds the "disk" or "clock" shim: next to this program in a build tree, or else in the
+/// Finds the "disk", "clock" or "dns" shim: next to this program in a build tree, or else in the
 /// installation. Returns its entry for a broker's LD_PRELOAD, or kNotFound.
 base::Result<std::string> find_shim(const std::string& kind);
 

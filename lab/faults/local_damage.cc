@@ -53,7 +53,8 @@ size_t LocalCluster::count_in_log(int32_t broker, std::string_view what) const {
 }
 
 std::optional<bool> LocalCluster::has_hit_fault(FaultAction action, int32_t broker) const {
-    if (action == FaultAction::move_clock) return clock(broker).was_read();
+    if (action == FaultAction::move_clock) return clock_offset(broker).was_applied();
+    if (action == FaultAction::slow_dns) return dns_delay(broker).was_applied();
     if (action == FaultAction::drop_requests || action == FaultAction::drop_responses)
         return packets().were_dropped(member(broker).settings.controller_port);
     if (action == FaultAction::misconfigure) return is_named_as_misconfigured(broker);

@@ -23,7 +23,7 @@ struct ActionRequest {
     FaultAction action = FaultAction::start;
     std::vector<int32_t> brokers;
     std::vector<int32_t> others{};
-    double seconds = 0;  // of a pause, of each sync on a slow disk, or the clock offset
+    double seconds = 0;  // of a pause, of each slow sync or DNS lookup, or the clock offset
     std::string topic{};
     /// Whether the effect is visible to clients yet. Empty if it never will be.
     std::function<bool()> is_observed{};

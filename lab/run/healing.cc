@@ -23,11 +23,10 @@ void add_missing(std::vector<int32_t>& to, const std::vector<int32_t>& more) {
 bool Conductor::has_effect(const ActiveFault& active) const {
     if (active.verified) return true;
     const std::vector<PartitionState> now = watch_.now();
-    const auto all_have_hit = [&] {
-        return std::ranges::all_of(active.request.brokers, [&](int32_t broker) {
-            return target_.has_hit_fault(active.request.action, broker).value_or(true);
-        });
+    const auto has_hit = [&](int32_t broker) {
+        return target_.has_hit_fault(active.request.action, broker).value_or(true);
     };
+    const auto all_have_hit = [&] { return std::ranges::all_of(active.request.brokers, has_hit); };
     switch (active.request.action) {
         // These fail unless they complete.
         case FaultAction::back_up_disk:
@@ -53,6 +52,9 @@ bool Conductor::has_effect(const ActiveFault& active) const {
         case FaultAction::large_requests:
         case FaultAction::slow_network:
             return all_have_hit();
+        case FaultAction::slow_dns:
+            // Only a broker that connects resolves a name, and one that is down can't.
+            return std::ranges::any_of(active.request.brokers, has_hit);
         case FaultAction::silence:
             if (!all_have_hit()) return false;
             [[fallthrough]];

@@ -48,6 +48,7 @@ LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
     out.disk_faults = has_any(scenario, {Verb::fill_disk, Verb::slow_disk, Verb::fail_disk,
                                          Verb::lose_power, Verb::fill_metadata});
     out.clock_faults = moves_clocks(scenario);
+    out.dns_faults = has_any(scenario, {Verb::slow_dns});
     if (tempts_retention(scenario))
         out.options.emplace_back("log.retention.check.interval.ms=1000");
     // No record is rejected for its timestamp.

@@ -48,6 +48,11 @@ TEST(SetupTest, TheBalancerRunsOnlyInScenariosThatUseIt) {
     EXPECT_THAT(brokers_for(scenario_with("add broker 3"), 0).options, Not(Contains(off)));
 }
 
+TEST(SetupTest, BrokersDependOnDnsOnlyInScenariosThatSlowIt) {
+    EXPECT_FALSE(brokers_for(scenario_with("kill the leader"), 0).dns_faults);
+    EXPECT_TRUE(brokers_for(scenario_with("slow the dns of all to 10s"), 0).dns_faults);
+}
+
 TEST(SetupTest, TopicsInheritADefaultThatAMistakeCouldLower) {
     const auto own_min_isr = Contains(testing::Key("min.insync.replicas"));
     EXPECT_THAT(first_configs("kill broker 1\n", false), own_min_isr);

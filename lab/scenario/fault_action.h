@@ -37,6 +37,7 @@ enum class FaultAction : uint8_t {
     damage_disk,      // killed, with a Damage
     slow_network,     // between it and other brokers
     free_bandwidth,   // undoes that limit
+    slow_dns,         // each lookup of a name takes seconds; 0 resets it
     send_bulk,
     send_imitations,
     add,           // started with a blank disk, as a new member of the cluster
@@ -65,7 +66,7 @@ enum class Damage : uint8_t {
 };
 
 /// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
-inline constexpr std::array<std::string_view, 41> action_names{
+inline constexpr std::array<std::string_view, 42> action_names{
     "start",
     "stop",
     "kill",
@@ -95,6 +96,7 @@ inline constexpr std::array<std::string_view, 41> action_names{
     "damage-disk",
     "slow-network",
     "free-bandwidth",
+    "slow-dns",
     "send-bulk",
     "send-imitations",
     "add",

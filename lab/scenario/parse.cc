@@ -269,6 +269,10 @@ base::Status Parser::details(Words& words, Instruction& to) const {
         if (!words.take("to")) return base::invalid(words.unknown("time of a sync", {"to 500ms"}));
         ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
     }
+    if (to.verb == Verb::slow_dns) {
+        if (!words.take("to")) return base::invalid(words.unknown("time of a lookup", {"to 10s"}));
+        ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
+    }
     if (to.verb == Verb::slow_network) {
         if (!words.take("to")) return base::invalid(words.unknown("bandwidth", {"to 4 MB/s"}));
         ASSIGN_OR_RETURN(to.megabytes, parse_megabytes(words, "mb/s"));

@@ -54,6 +54,7 @@ enum class Verb : uint8_t {
     restore_disk,     // from that backup
     damage_disk,      // by `damage`
     slow_network,     // to `megabytes` per second between brokers
+    slow_dns,         // each lookup of a name takes `seconds`
     send_bulk,        // `megabytes` at once
     send_imitations,  // of journal frames, until they fill the journal
     misconfigure,     // restarted with `option`

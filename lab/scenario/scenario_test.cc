@@ -153,6 +153,16 @@ TEST(Scenario, ReadsHowLongAFaultLasts) {
     EXPECT_THAT(parse_error("set back the clock of all\n"), HasSubstr("by 240h"));
 }
 
+TEST(Scenario, ReadsHowLongALookupTakes) {
+    const Scenario s = parsed("slow the DNS of brokers 1 to 2 to 10s\n");
+    const Instruction& step = s.instructions.at(0);
+    EXPECT_EQ(step.verb, Verb::slow_dns);
+    EXPECT_EQ(step.selector.last_id, 2);
+    EXPECT_EQ(step.seconds, 10);
+    EXPECT_THAT(parse_error("slow the dns of all\n"), HasSubstr("to 10s"));
+    EXPECT_THAT(parse_error("slow the dns of all to 10\n"), HasSubstr("`10` is no time"));
+}
+
 TEST(Scenario, ACommandStaysAsItIs) {
     const Scenario s = parsed("with kill: ssh {host} 'a: B'  # 1\nWITH slow-disk : x\nload 1s\n");
     EXPECT_EQ(s.commands.at("kill"), "ssh {host} 'a: B'  # 1");
@@ -221,7 +231,7 @@ TEST(Scenario, RejectsChangesOfVoters) {
 }
 
 TEST(Scenario, TheBuiltInScenariosAreValid) {
-    EXPECT_EQ(ready_scenarios().size(), 21U);
+    EXPECT_EQ(ready_scenarios().size(), 22U);
     for (const ReadyScenario& ready : ready_scenarios()) {
         const Scenario s = parsed(ready.text);
         EXPECT_TRUE(ready.text.starts_with("# ")) << ready.name;

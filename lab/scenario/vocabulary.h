@@ -82,6 +82,7 @@ inline constexpr std::array verbs{
              "restored the disk of "},
     VerbInfo{"slow network of", Verb::slow_network, FaultAction::slow_network,
              "slowed the network of "},
+    VerbInfo{"slow dns of", Verb::slow_dns, FaultAction::slow_dns, "slowed the DNS of "},
     VerbInfo{"send bulk of", Verb::send_bulk, FaultAction::send_bulk, "sent a bulk to "},
     VerbInfo{"send imitations", Verb::send_imitations, FaultAction::send_imitations,
              "sent imitations to "},

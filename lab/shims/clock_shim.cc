@@ -6,10 +6,8 @@
 //
 // The kernel's clock does not move, so the offset is subtracted from wall-clock deadlines.
 #include <dlfcn.h>
-#include <fcntl.h>
 #include <linux/futex.h>
 #include <pthread.h>
-#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <unistd.h>
@@ -17,31 +15,18 @@
 #include <atomic>
 #include <cstdarg>
 #include <cstdint>
-#include <cstdlib>
 #include <ctime>
+
+#include "lab/shims/shim.h"
 
 namespace {
 
+using lab::shim::next;
+
 constexpr int64_t ns_per_second = 1'000'000'000;
 
-template <class F>
-F next(const char* name) {
-    return reinterpret_cast<F>(dlsym(RTLD_NEXT, name));
-}
-
-struct Offset {
-    std::atomic<int64_t> requested, applied;
-};
-
-Offset* offset() {
-    static Offset* const mapped = []() -> Offset* {
-        const char* const path = std::getenv("CLOCK_SHIM_FILE");
-        const int file = path == nullptr ? -1 : open(path, O_RDWR | O_CLOEXEC);
-        if (file < 0) return nullptr;
-        void* const at = mmap(nullptr, sizeof(Offset), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-        close(file);
-        return at == MAP_FAILED ? nullptr : static_cast<Offset*>(at);
-    }();
+lab::shim::SharedTime* offset() {
+    static auto* const mapped = lab::shim::map_shared_time("CLOCK_SHIM_FILE");
     return mapped;
 }
 

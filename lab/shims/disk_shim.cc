@@ -36,12 +36,11 @@
 #include <string>
 #include <vector>
 
+#include "lab/shims/shim.h"
+
 namespace {
 
-template <class F>
-F next(const char* name) {
-    return reinterpret_cast<F>(dlsym(RTLD_NEXT, name));
-}
+using lab::shim::next;
 
 int notes() {
     static const int descriptor = [] {

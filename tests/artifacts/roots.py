@@ -19,7 +19,7 @@ moldau local kill 0
 moldau consume greetings --exit --timeout 60 | grep -x hello
 moldau local stop
 """
-# Needs both shims.
+# Needs the disk shim and the clock shim.
 LAB = """
 printf '%s\\n' 'load 1s' 'set ahead the clock of broker 1 by 1h' 'lose power of broker 0' heal \\
     'wait until in sync, at most 60s' 'load 1s' 'expect lost = 0' >faults.lab

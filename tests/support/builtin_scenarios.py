@@ -29,14 +29,17 @@ REFUSED = {"broker-gone-for-good": "destroy is possible only with brokers that t
            "scale-down": "remove is possible only with brokers that the lab starts",
            "scale-up": "add is possible only with brokers that the lab starts",
            "slow-disk": "slow-disk is not possible here, because",
+           "slow-dns": "slow-dns is possible only with brokers that the lab starts",
            "zone-outage": "no broker is in zone b; none has a rack"}
 
 
 def short(path):
-    """Shortens the scenario's load, unless MOLDAU_WHOLE_SCENARIOS is set. The short form drops the expectations on
-    gaps and latency, which a busy machine can miss."""
+    """Shortens the scenario's load and DNS lookups, unless MOLDAU_WHOLE_SCENARIOS is set. The short form drops the
+    expectations on gaps and latency, which a busy machine can miss."""
     text = path.read_text(encoding="utf-8")
     if WHOLE:
         return text
     text = re.sub(r"^load .*$", "load 1s", text, flags=re.MULTILINE)
+    # Still longer than a connection attempt may take.
+    text = re.sub(r"^(slow the dns of .* to) .*$", r"\1 4s", text, flags=re.MULTILINE)
     return re.sub(r"^expect .*(gap|latency).*$", "", text, flags=re.MULTILINE)

@@ -13,7 +13,7 @@ if [[ -n $sysroot ]]; then
 fi
 
 install -D --strip --strip-program "$triplet-strip" -t "$dir/bin" "$build/moldau"
-install -D --strip --strip-program "$triplet-strip" -t "$dir/lib/moldau" "$build"/libmoldau_{disk,clock}_shim.so
+install -D --strip --strip-program "$triplet-strip" -t "$dir/lib/moldau" "$build"/libmoldau_{disk,clock,dns}_shim.so
 # Unlike RUNPATH, RPATH also applies to the libraries' own dependencies, and takes precedence over LD_LIBRARY_PATH.
 # shellcheck disable=SC2016  # the loader expands it
 patchelf --force-rpath --set-rpath '$ORIGIN/../lib/moldau' "$dir/bin/moldau"
