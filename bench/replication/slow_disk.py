@@ -30,12 +30,12 @@ SCENARIO = f"""load 90s
 slow the disk of the leader to 1s
 load 15s
 heal
-wait until in sync, at most 60s
+wait until in sync
 load 3s
 slow the disk of the controller to {HANG_MS}ms
 load {HANG_SECONDS}s
 heal
-wait until in sync, at most 60s
+wait until in sync
 """
 COLUMNS = {"median_ms": "median before, ms", "slow_s": "slow disk: within twice that after, s",
            "created_s": "hung controller: topic created after, s", "outage_s": "hung controller: longest outage, s"}
