@@ -139,16 +139,16 @@ LogDir::Syncing::Syncing(LogDir& dir)
 }
 
 LogDir::Syncing::~Syncing() {
-    const auto ms = static_cast<uint64_t>(std::max<int64_t>(io::monotonic_clock() - began_, 0));
-    dir_.ended_syncs_.fetch_add((ms << kCountBits) + 1, std::memory_order_relaxed);
+    const auto ms = std::max<base::InstantMs>(io::monotonic_clock() - began_, 0);
+    auto longest = dir_.longest_sync_ms_.load(std::memory_order_relaxed);
+    while (longest < ms && !dir_.longest_sync_ms_.compare_exchange_weak(longest, ms)) {
+    }
     if (since_ != nullptr) since_->store(0, std::memory_order_relaxed);
 }
 
-std::optional<base::InstantMs> LogDir::take_mean_sync_ms() {
-    const uint64_t ended = ended_syncs_.exchange(0, std::memory_order_relaxed);
-    const uint64_t count = ended & ((uint64_t{1} << kCountBits) - 1);
-    if (count == 0) return std::nullopt;
-    return static_cast<base::InstantMs>((ended >> kCountBits) / count);
+std::optional<base::InstantMs> LogDir::take_longest_sync_ms() {
+    const auto ms = longest_sync_ms_.exchange(-1, std::memory_order_relaxed);
+    return ms < 0 ? std::nullopt : std::optional(ms);
 }
 
 void LogDir::run_sync(base::Function<void()> sync) {

@@ -56,8 +56,9 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     bool usable() const { return !fenced() && speed() != Speed::stalled; }
     base::Status why_unusable() const;
 
-    /// The mean duration of the syncs that have ended since the last call, if any have.
-    std::optional<base::InstantMs> take_mean_sync_ms();
+    /// The longest of the syncs that have ended since the last call, if any have. A mean would hide
+    /// a disk that stalls, and completes many syncs between its stalls.
+    std::optional<base::InstantMs> take_longest_sync_ms();
     /// When the oldest of the syncs began that are out now, on the monotonic clock: a disk that
     /// stalls shows by that. Nothing if none is.
     std::optional<base::InstantMs> oldest_sync() const;
@@ -122,9 +123,6 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     /// tell.
     static constexpr size_t kMostCounted = 32;
 
-    /// ended_syncs_ counts in its low bits, and sums milliseconds in the others.
-    static constexpr int kCountBits = 24;
-
     void start_limited(base::Function<void()> sync);
     void look_later(base::InstantMs now);
     void look();
@@ -139,7 +137,7 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     std::atomic<bool> synced_ = false;
     std::atomic<bool> cordoned_ = false;
     std::array<std::atomic<base::InstantMs>, kMostCounted> syncs_{};  // began then; 0: free
-    std::atomic<uint64_t> ended_syncs_ = 0;
+    std::atomic<base::InstantMs> longest_sync_ms_ = -1;               // -1: none has ended
     std::atomic<Speed> speed_ = Speed::normal;
     size_t max_running_syncs_ = 0;  // 0: no limit
     std::mutex limit_mutex_;        // guards the next two

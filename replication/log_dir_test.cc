@@ -59,17 +59,17 @@ TEST_F(LogDirTest, TellsOfTheOldestSyncThatIsOut) {
     EXPECT_FALSE(dir->oldest_sync());
 }
 
-TEST_F(LogDirTest, AveragesTheSyncsThatHaveEnded) {
+TEST_F(LogDirTest, FastSyncsDoNotHideASlowOne) {
     const auto before = io::monotonic_clock();
     auto slow = std::make_unique<LogDir::Syncing>(*dir);
-    EXPECT_FALSE(dir->take_mean_sync_ms());
+    EXPECT_FALSE(dir->take_longest_sync_ms());
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
     slow.reset();
-    std::make_unique<LogDir::Syncing>(*dir).reset();
-    const auto mean = dir->take_mean_sync_ms();
-    EXPECT_GE(mean, 5);
-    EXPECT_LE(mean, (io::monotonic_clock() - before) / 2);
-    EXPECT_FALSE(dir->take_mean_sync_ms());
+    for (int fast = 0; fast < 100; ++fast) std::make_unique<LogDir::Syncing>(*dir).reset();
+    const auto longest = dir->take_longest_sync_ms();
+    EXPECT_GE(longest, 10);
+    EXPECT_LE(longest, io::monotonic_clock() - before);
+    EXPECT_FALSE(dir->take_longest_sync_ms());
 }
 
 TEST_F(LogDirTest, SyncsBeyondTheLimitTakeNoThread) {

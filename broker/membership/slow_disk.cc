@@ -28,9 +28,9 @@ void SlowDisk::check(const Syncs& syncs, std::optional<base::InstantMs> peer_ms,
 /// A sync that is still running says something only once it is late.
 std::optional<base::InstantMs> SlowDisk::measure(const Syncs& syncs, base::InstantMs now) {
     if (now - measured_at_ > kMaxSyncTimeAgeMs) sync_ms_.reset();
-    if (!syncs.mean_ms && !syncs.oldest_since) return std::nullopt;
+    if (!syncs.longest_ms && !syncs.oldest_since) return std::nullopt;
     measured_at_ = now;
-    if (syncs.mean_ms) return sync_ms_ = syncs.mean_ms;
+    if (syncs.longest_ms) return sync_ms_ = syncs.longest_ms;
     const auto age_ms = now - *syncs.oldest_since;
     sync_ms_ = std::max(sync_ms_.value_or(0), age_ms);
     return age_ms >= options_.threshold_ms ? std::optional(age_ms) : std::nullopt;

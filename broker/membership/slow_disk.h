@@ -15,7 +15,7 @@ class SlowDisk {
         base::InstantMs max_gap_ms = 1000;   // between two checks, that counts
     };
     struct Syncs {
-        std::optional<base::InstantMs> mean_ms = {};  // of those that ended since the last check
+        std::optional<base::InstantMs> longest_ms = {};  // of those that ended since the last check
         std::optional<base::InstantMs> oldest_since = {};  // of those that are running
     };
 

@@ -25,8 +25,8 @@ class SlowDiskTest : public testing::Test {
 };
 
 TEST_F(SlowDiskTest, LateSyncsMakeItSlowAfterTwoSeconds) {
-    EXPECT_EQ(until(true, {.mean_ms = 499}), kNever);
-    EXPECT_EQ(until(true, {.mean_ms = 500}), 2000);
+    EXPECT_EQ(until(true, {.longest_ms = 499}), kNever);
+    EXPECT_EQ(until(true, {.longest_ms = 500}), 2000);
     EXPECT_TRUE(disk.late());
 }
 
@@ -38,16 +38,16 @@ TEST_F(SlowDiskTest, SoDoesOneSyncThatHangs) {
 TEST_F(SlowDiskTest, NothingIsSlowUnlessThePeersAreKnownToBeFast) {
     for (const auto peers : {std::optional<InstantMs>(), {251}, {1000}}) {
         peer_ms = peers;
-        EXPECT_EQ(until(true, {.mean_ms = 1000}), kNever);
+        EXPECT_EQ(until(true, {.longest_ms = 1000}), kNever);
     }
     peer_ms = 500;
-    EXPECT_EQ(until(true, {.mean_ms = 60'000}), kNever);
+    EXPECT_EQ(until(true, {.longest_ms = 60'000}), kNever);
 }
 
 TEST_F(SlowDiskTest, OccasionalLateSyncsAndPausesDoNotAddUp) {
     for (int i = 0; i < 100; ++i) {
-        disk.check({.mean_ms = 60'000}, peer_ms, now += 60'000);
-        for (int fast = 0; fast < 2; ++fast) disk.check({.mean_ms = 2}, peer_ms, now += 500);
+        disk.check({.longest_ms = 60'000}, peer_ms, now += 60'000);
+        for (int fast = 0; fast < 2; ++fast) disk.check({.longest_ms = 2}, peer_ms, now += 500);
         ASSERT_FALSE(disk.slow());
     }
 }
@@ -57,29 +57,29 @@ TEST_F(SlowDiskTest, RareSyncsAddUpIfAllAreLate) {
         ASSERT_FALSE(disk.slow());
         for (int idle = 0; idle < 30; ++idle) disk.check({}, peer_ms, now += 500);
         EXPECT_EQ(disk.sync_ms(), std::nullopt);
-        disk.check({.mean_ms = 700}, peer_ms, now += 500);
+        disk.check({.longest_ms = 700}, peer_ms, now += 500);
     }
     EXPECT_TRUE(disk.slow());
 }
 
 TEST_F(SlowDiskTest, ItReturnsLaterAfterEachRelapse) {
     for (const InstantMs expected : {10'000, 20'000, 40'000}) {
-        until(true, {.mean_ms = 1000});
-        EXPECT_EQ(until(false, {.mean_ms = 2}), expected);
+        until(true, {.longest_ms = 1000});
+        EXPECT_EQ(until(false, {.longest_ms = 2}), expected);
     }
 }
 
 TEST_F(SlowDiskTest, ItStaysSlowWithoutAControllerButNotOnceAllAreSlow) {
-    until(true, {.mean_ms = 1000});
+    until(true, {.longest_ms = 1000});
     peer_ms.reset();
-    EXPECT_EQ(until(false, {.mean_ms = 1000}), kNever);
+    EXPECT_EQ(until(false, {.longest_ms = 1000}), kNever);
     peer_ms = 1000;
-    EXPECT_EQ(until(false, {.mean_ms = 1000}), 10'000);
+    EXPECT_EQ(until(false, {.longest_ms = 1000}), 10'000);
 }
 
 TEST_F(SlowDiskTest, AThresholdOfZeroOnlyMeasures) {
     disk = SlowDisk({.threshold_ms = 0});
-    EXPECT_EQ(until(true, {.mean_ms = 5000}), kNever);
+    EXPECT_EQ(until(true, {.longest_ms = 5000}), kNever);
     EXPECT_EQ(disk.sync_ms(), 5000);
 }
 
