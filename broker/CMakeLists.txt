@@ -18,7 +18,7 @@ moldau_library(broker
         handlers/share_acknowledge.cc handlers/share_fetch.cc handlers/share_requests.cc
         link/fetcher.cc
         metrics/changes.cc metrics/figures.cc metrics/observed.cc
-        network/audited.cc network/connection.cc network/connection_close.cc
+        network/audited.cc network/client_ports.cc network/connection.cc network/connection_close.cc
         network/connection_counts.cc network/connection_limits.cc
         network/connections.cc network/dispatch.cc network/kafka_client.cc network/new_topics.cc network/route.cc
         peers/byte_flow.cc peers/dialler.cc peers/forwarder.cc peers/share_state_calls.cc peers/transaction_calls.cc

@@ -23,7 +23,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "close-when-frozen",
      .id = Difference::close_when_frozen,
      .what = "When a node's process has been stopped for a fifth of `broker.session.timeout.ms`, "
-             "its connections close and its ports refuse new ones until it resumes",
+             "its connections close and its ports refuse new ones until it resumes. So do "
+             "its Kafka listeners while a hung disk blocks an event loop",
      .why = "Clients [leave it like a dead one](decisions/"
             "0051-a-watchdog-makes-a-frozen-process-look-dead.md), without their own timeouts",
      .test = "tests/cluster/replication/"

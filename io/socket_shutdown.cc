@@ -3,13 +3,17 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <optional>
 #include <span>
 #include <string>
 
+#include "base/file.h"
 #include "io/errno_status.h"
+#include "io/freeze_detector.h"
 #include "io/tcp_stream.h"
 
 namespace io {
@@ -42,7 +46,22 @@ uint16_t port_in(const sockaddr_storage& address) {
                      : reinterpret_cast<const sockaddr_in&>(address).sin_port);
 }
 
+/// Nothing unless it is a TCP socket with one of the local `ports`, or these are empty.
+std::optional<int> tcp_state_of(int descriptor, std::span<const uint16_t> ports) {
+    const auto info = tcp_info_of(descriptor);
+    if (!info) return std::nullopt;
+    if (!ports.empty() &&
+        std::ranges::count(ports, port_in(describe_socket(descriptor).address)) == 0)
+        return std::nullopt;
+    return info->tcpi_state;
+}
+
 }  // namespace
+
+DescriptorRange own_descriptors() {
+    const auto status = ProcessStatus::parse(base::read_file("/proc/self/status").value_or(""));
+    return {STDERR_FILENO + 1, status.descriptor_slots};
+}
 
 bool has_received(DescriptorRange range, uint16_t port, std::chrono::milliseconds time) {
     for (int socket = range.first; socket < range.end; ++socket) {
@@ -55,12 +74,11 @@ bool has_received(DescriptorRange range, uint16_t port, std::chrono::millisecond
     return false;
 }
 
-ClosedListeners shut_down_sockets(DescriptorRange range) {
+ClosedListeners shut_down_sockets(DescriptorRange range, std::span<const uint16_t> ports) {
     ClosedListeners closed;
     // Listeners first, because peers reconnect as soon as their connections end.
     for (int socket = range.first; socket < range.end; ++socket) {
-        const auto info = tcp_info_of(socket);
-        if (!info || info->tcpi_state != TCP_LISTEN || closed.count == closed.entries.size())
+        if (tcp_state_of(socket, ports) != TCP_LISTEN || closed.count == closed.entries.size())
             continue;
         closed.entries[closed.count++] = describe_socket(socket);
         // With this option, another process could bind the port of a socket that does not listen.
@@ -68,9 +86,8 @@ ClosedListeners shut_down_sockets(DescriptorRange range) {
         ::shutdown(socket, SHUT_RDWR);
     }
     for (int socket = range.first; socket < range.end; ++socket) {
-        const auto info = tcp_info_of(socket);
-        if (info && info->tcpi_state != TCP_LISTEN && info->tcpi_state != TCP_CLOSE)
-            ::shutdown(socket, SHUT_RDWR);
+        const auto state = tcp_state_of(socket, ports);
+        if (state && state != TCP_LISTEN && state != TCP_CLOSE) ::shutdown(socket, SHUT_RDWR);
     }
     return closed;
 }

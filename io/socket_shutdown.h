@@ -6,11 +6,12 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 #include "base/status.h"
 
-/// Makes a process look dead to its TCP peers, and undoes that. Except for listen_again(), these
-/// functions neither allocate nor lock, so a child process may call them without an exec.
+/// Makes a process look dead to its TCP peers, and undoes that. has_received() and
+/// shut_down_sockets() neither allocate nor lock, so a child process may call them without an exec.
 namespace io {
 
 /// The descriptors from `first` to before `end`. Those that are not TCP sockets are ignored.
@@ -18,6 +19,9 @@ struct DescriptorRange {
     int first = 0;
     int end = 0;
 };
+
+/// Covers all that this process has open now.
+DescriptorRange own_descriptors();
 
 /// Listening sockets that were shut down. Trivially copyable.
 struct ClosedListeners {
@@ -34,8 +38,9 @@ struct ClosedListeners {
 /// Whether a connection to the local `port` has received data during the last `time`.
 bool has_received(DescriptorRange, uint16_t port, std::chrono::milliseconds time);
 
-/// Ends all connections, and refuses new ones. Descriptors stay open, and ports stay bound.
-ClosedListeners shut_down_sockets(DescriptorRange);
+/// Ends all connections, and refuses new ones; only on these local `ports`, if any are given.
+/// Descriptors stay open, and ports stay bound.
+ClosedListeners shut_down_sockets(DescriptorRange, std::span<const uint16_t> ports = {});
 
 /// Skips the sockets that have been closed since.
 base::Status listen_again(const ClosedListeners&);

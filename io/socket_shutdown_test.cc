@@ -64,6 +64,20 @@ TEST_F(SocketShutdownTest, PeersSeeADeadProcessUntilItListensAgain) {
     EXPECT_TRUE(Client().connects(port));
 }
 
+TEST_F(SocketShutdownTest, SocketsOfOtherPortsStayOpen) {
+    const Descriptor listener = listen_on(0);
+    const uint16_t port = port_of(listener);
+    Client client(port);
+    const Descriptor connection = accept_from(listener);
+
+    EXPECT_EQ(shut_down_sockets(kServer, std::array{static_cast<uint16_t>(port + 1)}).count, 0);
+    ASSERT_EQ(::write(connection.get(), "x", 1), 1);
+    EXPECT_EQ(client.receive(1), "x");
+
+    EXPECT_EQ(shut_down_sockets(own_descriptors(), std::array{port}).count, 1);
+    EXPECT_EQ(client.receive(1), "");
+}
+
 TEST_F(SocketShutdownTest, NoOtherSocketCanTakeAConfiguredPort) {
     const uint16_t port = port_of(listen_on(0));
     const Descriptor listener = listen_on(port);

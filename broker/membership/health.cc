@@ -84,7 +84,8 @@ Health::Verdict Health::check(std::optional<InstantMs> peer_sync_ms) {
     const auto now = io::monotonic_clock();
     degradations_.clear();
     // A shard that hangs also delays the sync that it has started, so it is named first.
-    std::vector<std::string> problems{check_loops(now)};
+    const auto blocked_since = oldest_probe(now);
+    std::vector<std::string> problems{check_loops(blocked_since, now)};
     Verdict out;
     for (Disk& disk : disks_) {
         problems.push_back(check_disk(disk, peer_sync_ms, now));
@@ -98,13 +99,16 @@ Health::Verdict Health::check(std::optional<InstantMs> peer_sync_ms) {
     else if (std::ranges::none_of(disks_, [](const Disk& disk) { return disk.dir.usable(); }))
         problems.emplace_back("no log directory is usable");
     log_fitness(absl::StrJoin(problems, "; "));
+    responsive_ =
+        !blocked_since || (responsive_ && !should_turn_clients_away(now - *blocked_since));
+    if (on_responsive_) on_responsive_(responsive_);
     out.fit = fit_;
     return out;
 }
 
 std::string Health::check_disk(Disk& disk, std::optional<InstantMs> peer_ms, InstantMs now) {
     const auto oldest = disk.dir.oldest_sync();
-    disk.pace.check({disk.dir.take_mean_sync_ms(), oldest}, peer_ms, now);
+    disk.pace.check({disk.dir.take_longest_sync_ms(), oldest}, peer_ms, now);
     const bool stalled = disk.stalls.look(oldest, now);
     if (stalled)
         degradations_.push_back(
@@ -139,8 +143,18 @@ std::string Health::check_metadata_log(InstantMs now) {
     return message;
 }
 
-std::string Health::check_loops(InstantMs now) {
-    const auto since = oldest_probe(now);
+/// Only if this broker is known to be worse off than the others: on a machine where everything
+/// stalls, a closed connection would turn a delay into errors.
+bool Health::should_turn_clients_away(InstantMs blocked_ms) const {
+    if (loops_.ongoing() && !in_session_) return true;
+    return std::ranges::any_of(disks_, [&](const Disk& disk) {
+        const bool hangs = disk.stalls.ongoing() && disk.dir.speed() != Speed::stalled;
+        return disk.pace.slow() &&
+               (loops_.ongoing() || (hangs && blocked_ms >= max_check_gap_ms(settings_)));
+    });
+}
+
+std::string Health::check_loops(std::optional<InstantMs> since, InstantMs now) {
     if (!loops_.look(since, now)) return "";
     degradations_.push_back(
         {.cause = Degradation::stalled_event_loop,

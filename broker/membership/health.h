@@ -3,8 +3,10 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "base/function.h"
 #include "broker/membership/slow_disk.h"
 #include "broker/membership/stalls.h"
 #include "broker/settings.h"
@@ -40,6 +42,12 @@ class Health {
     Verdict check(std::optional<base::InstantMs> peer_sync_ms);
     /// As of the last check.
     const std::vector<kafka::Degradation>& degradations() const { return degradations_; }
+    void set_in_session(bool in_session) { in_session_ = in_session; }
+    /// Runs with every check. False while an event loop is blocked, and clients are better off with
+    /// other brokers.
+    void on_responsive(base::Function<void(bool)> callback) {
+        on_responsive_ = std::move(callback);
+    }
 
   private:
     struct Disk {
@@ -53,9 +61,10 @@ class Health {
     /// These return why the broker is unfit; empty if it is not.
     std::string check_disk(Disk&, std::optional<base::InstantMs> peer_ms, base::InstantMs now);
     std::string check_metadata_log(base::InstantMs now);
-    std::string check_loops(base::InstantMs now);
+    std::string check_loops(std::optional<base::InstantMs> since, base::InstantMs now);
 
     bool can_isolate(const Disk&) const;
+    bool should_turn_clients_away(base::InstantMs blocked_ms) const;
     std::optional<base::InstantMs> oldest_probe(base::InstantMs now);
     void log_fitness(const std::string& why_unfit);
 
@@ -67,6 +76,9 @@ class Health {
     Stalls metadata_log_, loops_;
     std::vector<kafka::Degradation> degradations_;
     bool fit_ = true;
+    bool in_session_ = true;
+    bool responsive_ = true;
+    base::Function<void(bool)> on_responsive_;
 };
 
 /// For a node that is no broker: whether a write of its metadata log has stalled.

@@ -9,6 +9,7 @@
 #include "broker/audit/topic.h"
 #include "broker/membership/clean_stop.h"
 #include "broker/membership/node_security.h"
+#include "broker/network/client_ports.h"
 #include "broker/node/node_parts.h"
 #include "broker/peers/share_drain_calls.h"
 #include "broker/rpc/broker_produce.h"
@@ -130,6 +131,17 @@ base::Status Node::Parts::recover_from_freezes(io::Watchdog& watchdog) {
     });
 }
 
+void Node::Parts::close_ports_while_blocked() {
+    if (listeners.empty() || !settings.differences.applies(config::Difference::close_when_frozen))
+        return;
+    io::run_on(home(), [this] {
+        health->on_responsive([client_ports = ClientPorts(ports())](bool responsive) mutable {
+            if (const auto status = client_ports.set_open(responsive); !status.ok())
+                exit_at_once("can't listen after a stall", status);
+        });
+    });
+}
+
 base::Status Node::Parts::wait_until(const char* what, const std::function<bool()>& ready) {
     constexpr std::chrono::milliseconds pause{2};
     constexpr std::chrono::seconds tell_every{5};
@@ -185,6 +197,7 @@ base::Status Node::Parts::open_broker() {
     registration->on_session(settings.cluster.session, [this, isolates](bool in_session) {
         if (isolates) partitions->set_in_session(in_session);
         monitor->set_in_session(in_session);
+        health->set_in_session(in_session);
         for (auto& local : locals)
             local->shard.post([&l = *local, in_session] { l.in_session = in_session; });
     });

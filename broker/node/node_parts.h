@@ -148,6 +148,7 @@ class Node::Parts {
     base::Status open_member();
     base::Status recover_from_freezes(io::Watchdog&);
     base::Status open_broker();
+    void close_ports_while_blocked();
     void open_coordinators();
     void open_share_leaders();
     void open_registry();
@@ -161,6 +162,8 @@ class Node::Parts {
     base::Status catch_up_to(int64_t index, const char* what);
     base::Result<int64_t> enter_service();
     base::Status stop_broker();
+    /// Of the Kafka listeners.
+    std::vector<uint16_t> ports() const;
     /// On the home shard, once this node is open.
     std::vector<kafka::Degradation> degradations() const;
     io::Shard& home() { return member->home(); }

@@ -56,14 +56,20 @@ void Node::Parts::disconnect_replicas() {
     streams.stop();
 }
 
+std::vector<uint16_t> Node::Parts::ports() const {
+    std::vector<uint16_t> out;
+    out.reserve(listeners.size());
+    for (const auto& listener : listeners) out.push_back(listener->port());
+    return out;
+}
+
 base::Result<int64_t> Node::Parts::register_broker() {
     const char* const awaited = "for the active controller to register this broker";
     // No log is opened before this node's options count, and its clock is compared.
     RETURN_IF_ERROR(wait_until(awaited, [this] { return node_reporter->has_reported(); }));
-    std::vector<uint16_t> ports;
-    for (const auto& listener : listeners) ports.push_back(listener->port());
     auto answer = std::make_shared<std::optional<kafka::Outcome<int64_t>>>();
-    home().post([this, broker = description(settings, ports, directories->log_dir_ids()), answer] {
+    home().post([this, broker = description(settings, ports(), directories->log_dir_ids()),
+                 answer] {
         registration->start(broker, member->cluster_id(), previous_epoch_,
                             [answer](const kafka::Outcome<int64_t>& epoch) { *answer = epoch; });
     });
@@ -158,6 +164,7 @@ base::Status Node::Parts::join() {
     monitor->enter(probes::Stage::joining);
     ASSIGN_OR_RETURN(const int64_t served, enter_service());
     RETURN_IF_ERROR(catch_up_to(served, "for the metadata record that unfences this broker"));
+    close_ports_while_blocked();
     partitions->maintain_every(std::chrono::seconds(5), settings.retention_check);
     partitions->scrub(settings.scrub, *donors);
     if (Local& first = *locals.front(); first.audit)

@@ -22,8 +22,8 @@ struct Degradation {
         if (cause == slow_disk || cause == stalled_disk)
             return "Check the disk for errors, other writers and I/O limits. The node returns to "
                    "its work by itself once the disk has recovered.";
-        return "Check the node's log, and whether its machine is short of CPU or memory. Restart "
-               "the node if it does not recover.";
+        return "Check the node's log, and whether a disk hangs or its machine is short of CPU or "
+               "memory. Restart the node if it does not recover.";
     }
 
     static void fields(auto& m, auto& f) {

@@ -13,8 +13,9 @@
 //   F INODE         an injected fault: a slow or failed sync, or a write without space
 // DISK_SHIM_KEPT names a folder on that file system for removed and replaced files.
 // DISK_SHIM_FAULT names an optional file with the current fault: "slow MILLISECONDS" or "fail" for
-// syncs; "full": no file in a folder called "store" can grow; or "no-space": no file next to
-// DISK_SHIM_KEPT can grow or be created, and no free space is reported.
+// syncs; "slow MILLISECONDS writes" for pwritev() too; "full": no file in a folder called "store"
+// can grow; or "no-space": no file next to DISK_SHIM_KEPT can grow or be created, and no free space
+// is reported.
 #include <dirent.h>
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -128,6 +129,13 @@ bool apply_sync_fault(unsigned long inode) {
         sleep_while_slow(ms);
     }
     return false;
+}
+
+void apply_write_fault() {
+    const Fault now = fault();
+    long ms = 0;
+    if (std::strstr(now.text, "writes") != nullptr && std::sscanf(now.text, "slow %ld", &ms) == 1)
+        sleep_while_slow(ms);
 }
 
 /// Whether the file is on the part of the disk that is simulated as full.
@@ -281,6 +289,7 @@ ssize_t pwrite(int file, const void* bytes, size_t size, off_t at) {
 }
 ssize_t pwritev(int file, const iovec* parts, int count, off_t at) {
     static const auto put = next<ssize_t (*)(int, const iovec*, int, off_t)>("pwritev");
+    apply_write_fault();
     return cannot_grow(file) ? -1 : put(file, parts, count, at);
 }
 /// During a fault, a journal's write is made to fail with EBADF. The broker then repeats it with

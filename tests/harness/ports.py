@@ -41,3 +41,13 @@ def http_port(port: int) -> int:
 
 def _offset(port: int, distance: int) -> int:
     return port + distance if port < 32_768 - distance else port - distance
+
+
+def refuses(address: str) -> bool:
+    """Whether nothing listens at HOST:PORT."""
+    host, port = address.split(":")
+    try:
+        socket.create_connection((host, int(port))).close()
+    except ConnectionError as error:  # a listener that is closing resets
+        return isinstance(error, ConnectionRefusedError)
+    return False

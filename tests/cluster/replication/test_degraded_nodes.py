@@ -6,10 +6,12 @@ import pathlib
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from confluent_kafka import Producer
 
 from tests.harness.command import ERROR, moldau
 from tests.harness.paths import BINARY
+from tests.harness.ports import refuses
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support import calls
 from tests.support.batches import batch
@@ -137,6 +139,26 @@ def test_a_topic_is_created_although_the_disk_of_the_active_controller_hangs(thr
         assert found["cause"] == "stalled_disk"
     finally:
         three.local("kill", hung)
+
+
+def test_clients_are_turned_away_while_a_hung_disk_blocks_an_event_loop(three, tmp_path):
+    faults = start_with_own_disks(three, tmp_path, "--set=balancer.enable=false")
+    create_topic(three)
+    with checked_load(three, tmp_path) as load:
+        hung = partitions(three)[0]["leader"]
+        with three.connect(hung) as connection:
+            assert calls.metadata(connection, TOPIC) == [0]
+            faults[hung].write_text(f"{HUNG} writes")
+            wait_until(lambda: refuses(three.address(hung)), "its port refuses clients")
+            with pytest.raises(ConnectionError):
+                connection.receive()
+        wait_for_acknowledgements(load)
+        assert not any(refuses(three.address(broker)) for broker in others(hung))
+
+        faults[hung].unlink()
+        wait_until(lambda: not refuses(three.address(hung)), "its port is open again")
+        wait_until_healthy(three)
+        assert all(hung in p["isr"] for p in partitions(three, hung))
 
 
 def test_nothing_moves_while_all_disks_are_slow(three, tmp_path):

@@ -2,12 +2,12 @@
 
 import os
 import signal
-import socket
 import time
 
 import pytest
 
 from tests.harness.children import watchdog_of
+from tests.harness.ports import refuses
 from tests.harness.waiting import wait_until
 from tests.support.batches import batch
 from tests.support.calls import end_offset, leaders, metadata, produce
@@ -28,15 +28,6 @@ def start(cluster, *options):
 def leaders_at(cluster, broker):
     with cluster.connect(broker) as connection:
         return leaders(connection, TOPIC)
-
-
-def refuses(address):
-    host, port = address.split(":")
-    try:
-        socket.create_connection((host, int(port))).close()
-    except ConnectionError as error:  # a listener that is closing resets
-        return isinstance(error, ConnectionRefusedError)
-    return False
 
 
 @pytest.mark.parametrize("is_controller", [True, False])
