@@ -2,6 +2,7 @@
 #include <chrono>
 #include <cstdio>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "cli/client/access.h"
 #include "cli/cluster/quorum.h"
@@ -58,9 +59,10 @@ struct ControllerTransfer {
                          read_access(common.command_config, common.properties));
         ASSIGN_OR_RETURN(auto security, security_of(access));
         ControllerLine line(std::move(security));
-        bool asked = false;
+        std::set<int32_t> epochs;
         ASSIGN_OR_RETURN(const Quorum quorum,
-                         client.retry([&] { return step(client, line, asked); }));
+                         client.retry([&] { return step(client, line, epochs); }));
+        const bool asked = !epochs.empty();
         if (common.format == Format::json)
             print_json({{"leader", id}, {"epoch", quorum.leader_epoch}, {"transferred", asked}});
         else
@@ -70,8 +72,10 @@ struct ControllerTransfer {
     }
 
     /// The quorum once `id` leads it. kAborted until then: who was asked may not take it, or
-    /// another one may be elected.
-    base::Result<Quorum> step(KafkaClient& client, ControllerLine& line, bool& asked) const {
+    /// another one may be elected. `epochs`: those in which a transfer was started.
+    base::Result<Quorum> step(KafkaClient& client, ControllerLine& line,
+                              std::set<int32_t>& epochs) const {
+        constexpr size_t max_elections = 2;
         ASSIGN_OR_RETURN(Quorum quorum, describe_quorum(client));
         if (quorum.leader_id == id) return quorum;
         if (quorum.leader_id < 0) return absl::AbortedError("no controller leads");
@@ -80,6 +84,11 @@ struct ControllerTransfer {
             quorum.voters.end())
             return base::precondition(
                 node + " is no controller\nTo see which are: moldau controller status");
+        if (epochs.size() == max_elections && !epochs.contains(quorum.leader_epoch))
+            return base::precondition(
+                node +
+                " did not become or stay the active controller in two elections; its disk may be "
+                "slow\nTo see more: moldau cluster status");
         const std::string leader = "controller " + std::to_string(quorum.leader_id);
         const auto address = quorum.addresses.find(quorum.leader_id);
         if (address == quorum.addresses.end())
@@ -90,7 +99,7 @@ struct ControllerTransfer {
         if (!status.ok())
             return base::Status(status.code(), leader + " does not hand over to " + node + ": " +
                                                    base::message(status) + advice());
-        asked = true;
+        epochs.insert(quorum.leader_epoch);
         return absl::AbortedError(node + " does not lead yet");
     }
 
