@@ -77,6 +77,14 @@ void note_offline(const std::string& topic, const Partition& p, const std::set<i
     out.awaited.insert(p.offline_replicas.begin(), p.offline_replicas.end());
 }
 
+void note_lagging(const Partition& p, const std::set<int32_t>& serving, Health& out) {
+    if (p.leader_id < 0) return;
+    for (const int32_t id : p.replica_nodes)
+        if (serving.contains(id) && !base::contains(p.isr_nodes, id) &&
+            !base::contains(p.offline_replicas, id))
+            out.lagging.insert(id);
+}
+
 void count_partitions(const kafka::MetadataResponse& metadata, const MinIsr& min_isr, Health& out) {
     std::set<int32_t> serving;
     for (const auto& broker : metadata.brokers) serving.insert(broker.node_id);
@@ -93,6 +101,7 @@ void count_partitions(const kafka::MetadataResponse& metadata, const MinIsr& min
             note_offline(topic.name.value_or(""), p, serving, out);
             if (!out_of_sync(p)) continue;
             ++out.under_replicated;
+            note_lagging(p, serving, out);
             if (needed != min_isr.end() && below(p, needed->second)) ++out.under_min_isr;
         }
     }
@@ -239,6 +248,11 @@ std::vector<std::string> Health::what_to_do() const {
         out.emplace_back(
             "Synchronize the clocks. Until then, nothing expires ahead of the cluster's time.");
     if (controller && !leaderless.empty()) out.push_back(how_to_get_leaders(*this));
+    if (!lagging.empty() && degradations.empty())
+        out.push_back("Replicas on " +
+                      named("broker", "brokers", {lagging.begin(), lagging.end()}, "", "") +
+                      " are behind. If that lasts, their leaders' logs have the cause, such as a "
+                      "broken link.");
     if (!unheard.empty()) out.emplace_back("To see more: moldau controller status");
     if (!missing().empty()) out.emplace_back("To see more: moldau broker list");
     if (degraded.empty()) return out;

@@ -51,6 +51,7 @@ struct Health {
     std::vector<std::string> degraded;    // topics with a partition that is any of these
     std::vector<std::string> leaderless;  // the offline partitions: "orders-3"
     std::set<int32_t> awaited;            // brokers whose replicas of those are offline
+    std::set<int32_t> lagging;            // brokers in service that a leader has out of sync
     bool may_force = false;               // an unclean election would give some of those a leader
     struct OfflineLog {
         int32_t broker = -1;

@@ -205,6 +205,13 @@ TEST_F(HealthTest, PartitionsAreCountedByWhatIsWrong) {
                 ElementsAre("3 partitions have replicas that are not in sync"));
 }
 
+TEST_F(HealthTest, NamesTheBrokersInServiceThatAreBehind) {
+    for (const int32_t id : {0, 2}) metadata.brokers.emplace_back().node_id = id;
+    add("short", {partition(0, {0, 1, 2}, {0})});
+    EXPECT_THAT(health().what_to_do(),
+                testing::Contains(testing::StartsWith("Replicas on broker 2 are behind.")));
+}
+
 TEST_F(HealthTest, TellsWhatToDo) {
     EXPECT_THAT(health().what_to_do(), IsEmpty());
     broker(0).is_fenced = true;
