@@ -338,6 +338,15 @@ TEST_F(Brokers, AreFencedOnDemandWhereOthersGoOn) {
     EXPECT_EQ(partition(0).leader, k0);
 }
 
+TEST_F(Brokers, AreFencedOnDemandAfterTheyHaveLeftAllIsrs) {
+    TestCluster two{2};
+    auto row = partition_of(0, {k1, k0});
+    row.isr = {k1};
+    two.replay({metadata::topic_record("t", kTopic), metadata::partition_record(kTopic, row)});
+    const Heartbeat ill{.broker = k0, .epoch = 1, .metadata_index = 9, .wants_fence = true};
+    EXPECT_TRUE(two.commit(*heartbeat(two.state(), ill, {})).fenced);
+}
+
 TEST_F(Brokers, AShutdownThatIsCalledOffEnds) {
     Heartbeat beat{.broker = k0, .epoch = 1, .metadata_index = 5, .wants_shutdown = true};
     EXPECT_TRUE(cluster.commit(*heartbeat(cluster.state(), beat, {})).leads_nothing);
