@@ -87,7 +87,7 @@ void Partition::set_in_session(bool in_session) {
     CHECK(shard_.here());
     if (in_session_ && !in_session) session_lost_at_ = shard_.now();
     in_session_ = in_session;
-    turn_away_if_cut_off();
+    turn_away_if_deposed();
     wake_if_served_again();
 }
 
@@ -127,11 +127,14 @@ bool Partition::thawed() const {
 }
 
 /// What waits may wait for ever, and its client with it.
-void Partition::turn_away_if_cut_off() {
-    if (!cut_off()) return;
+void Partition::turn_away_if_deposed() {
+    const bool demoted = is_demoted();
+    if (!demoted && !cut_off()) return;
     Ready ready;
     fail_all(ErrorCode::not_leader_or_follower,
-             "this broker has lost its session with the controller", ready);
+             demoted ? "this leader has resigned because its disk is slow"
+                     : "this broker has lost its session with the controller",
+             ready);
     ready.run();
 }
 
@@ -219,7 +222,7 @@ void Partition::tick() {
         checkpoint(io::trusted_clock());
     }
     carry_out(replica_.tick(shard_.now()));
-    turn_away_if_cut_off();
+    turn_away_if_deposed();
     wake_if_served_again();
     tell_compacted();
     const bool rests = was_undisturbed && !take_again_at_ && !cut_again_at_ && replica_.at_rest();
@@ -228,8 +231,8 @@ void Partition::tick() {
 
 /// By what no event tells of: the session may end by the clock, and the directory is shared.
 bool Partition::undisturbed() const {
-    return in_session() && !(dir_ && (dir_->fenced() || dir_->full() ||
-                                      dir_->speed() != LogDir::Speed::normal));
+    return in_session() &&
+           !(dir_ && (dir_->fenced() || dir_->full() || dir_->speed() != LogDir::Speed::normal));
 }
 
 void Partition::log_compacted() {

@@ -300,8 +300,10 @@ class Partition {
     bool in_session() const;
     bool undisturbed() const;
     bool may_be_deposed() const;
+    /// A demoted leader's metadata is as slow as its disk, so a successor may lead already.
+    bool is_demoted() const { return replica_.demoted() && in_session(); }
     bool cut_off() const;
-    void turn_away_if_cut_off();
+    void turn_away_if_deposed();
     void tell_compacted();
     bool served() const { return serving() || replica_.following(); }
     void wake_if_served_again();

@@ -39,8 +39,7 @@ void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds t
                        AppendDone done, storage::Sequences sequences, bool guards_order) {
     CHECK(shard_.here());
     if (is_copy() && serving()) return done(read_only());
-    // A demoted leader's metadata is as slow as its disk, so a successor may lead already.
-    if (handover_ || (replica_.demoted() && in_session())) return done(not_leading());
+    if (handover_ || is_demoted()) return done(not_leading());
     if (const auto refused = refuse(acks, batch.size())) return done(*refused);
     // With acks=1 the earlier ones may have been acknowledged and lost: they would not come again.
     // And where an unknown producer has to begin with 0, the log itself lets nothing overtake that.

@@ -99,13 +99,15 @@ TEST_F(HandoverTest, ALeaderThatResignsForItsSlowDiskAcknowledgesNoMore) {
     partition->receive(attach);
     attach.from = {2};
     partition->receive(attach);
+    append("waiting", 1, Acks::all);
     dir->set_speed(LogDir::Speed::slow);
     partition->tick();
     EXPECT_EQ(peers.proposals.size(), 1u);
+    EXPECT_THAT(take_done(), ElementsAre("waiting!6")) << "the new row may never arrive";
     append("a", 1, Acks::leader);
     partition->set_in_session(false);
     append("b", 1, Acks::leader);
-    EXPECT_THAT(take_done(), ElementsAre("a!6", "b=0-0"))
+    EXPECT_THAT(take_done(), ElementsAre("a!6", "b=1-1"))
         << "nobody is elected without a controller";
 }
 
