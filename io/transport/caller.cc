@@ -16,6 +16,7 @@
 #include "io/transport/call_tracker.h"
 #include "io/transport/channel.h"
 #include "io/transport/convert.h"
+#include "io/transport/dns.h"
 #include "io/transport/security.h"
 
 namespace transport {
@@ -66,6 +67,7 @@ struct Caller::State {
     /// resolved anew at once, and when to try again is ours to say.
     struct Line {
         std::shared_ptr<grpc::Channel> channel;
+        std::string target;     // of the channel
         uint64_t renewals = 0;  // of the keys that it was opened with
         base::InstantMs used_at = 0;
         int failures = 0;  // to connect, one after another
@@ -209,7 +211,12 @@ Caller::State::Line& Caller::State::line(const std::string& address) {
     line.used_at = now;
     const auto renewed = renewals(options.security);
     if (std::exchange(line.renewals, renewed) != renewed) line.channel.reset();
-    if (line.channel == nullptr && now >= line.pause_until) line.channel = connect(address);
+    if (now < line.pause_until) return line;
+    if (line.channel != nullptr && line.channel->GetState(false) == GRPC_CHANNEL_READY) return line;
+    // A channel that still waits for a slow lookup is replaced by one to the previous addresses.
+    const std::string target = channel_target(address);
+    if (std::exchange(line.target, target) != target || line.channel == nullptr)
+        line.channel = connect(address);
     return line;
 }
 

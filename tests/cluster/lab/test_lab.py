@@ -69,6 +69,13 @@ def test_leaders_are_balanced_after_a_failover(lab):
     assert result.code == OK, result
 
 
+def test_a_new_controller_is_reached_although_no_lookup_ends(lab):
+    """After the restarts, a broker has no channel yet to the controllers that are not active."""
+    result, _ = lab("restart all\nwait until in sync\nslow the dns of all to 1h\nkill the controller\n"
+                    "wait until it shows\nload 4s\nwait until flowing\nheal\nwait until in sync\n", "--rate", 100)
+    assert result.code == OK, result
+
+
 def test_a_silent_broker_is_replaced_and_returns(lab):
     result, report = lab("imitations\nload 1s\nsilence the leader\nwait until it shows\nwait until led\nstart it\n"
                          "wait until led\nheal\nwait until in sync\nexpect lost = 0\n", "--rate", 300)
