@@ -80,6 +80,19 @@ TEST_F(LeaderHandoverTest, ItWaitsForASuccessorThatHasYetToAttach) {
     EXPECT_FALSE(has_moved());
 }
 
+TEST_F(LeaderHandoverTest, ItWaitsForASuccessorThatMustTruncateFirst) {
+    partition->assign(assigned(2, 2, {0, 1}, {0, 1}));
+    auto attach = attach_of_broker_1(2);
+    attach.last_epoch = 1;
+    attach.end = 5;
+    peers.sent.clear();
+    partition->receive(attach);
+    const auto& reply = std::get<replica::AttachReply>(peers.sent.at(0).second);
+    ASSERT_TRUE(std::holds_alternative<replica::Diverged>(reply.outcome));
+    move(assigned(3, 3, {0, 1}, {1, 0}));
+    EXPECT_FALSE(has_moved());
+}
+
 TEST_F(LeaderHandoverTest, ItDoesNotWaitIfItHasResigned) {
     move(assigned(2, 2, {0, 1}, {1}));
     EXPECT_TRUE(moved);

@@ -23,9 +23,9 @@ bool Replica::awaits_handover(const Assignment& next, Offset acknowledged) const
     if (!is_planned(next, row_.leader)) return false;
     if (const auto* leader = std::get_if<Leader>(&role_)) {
         const auto successor = std::ranges::find(leader->peers, next.row.leader, &Peer::id);
-        // Without a session it has yet to attach, as this epoch has only just begun.
-        return successor != leader->peers.end() &&
-               (successor->attached || successor->session == 0) &&
+        // One that holds nothing has yet to attach in this epoch, perhaps after a truncation.
+        return successor != leader->peers.end() && !successor->left &&
+               (successor->attached || successor->held < 0) &&
                std::max(successor->held, high_watermark_) < acknowledged;
     }
     const auto* follower = std::get_if<Follower>(&role_);
