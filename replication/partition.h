@@ -284,9 +284,13 @@ class Partition {
             return replica::Cut{.to = cut->to, .restart = cut->restart, .set_aside = true};
         }
         base::LeaderEpoch last_epoch() const override { return log_.last_epoch(); }
+        /// A new leader responds to waiting followers before its epoch is in the log. If it didn't
+        /// know where a later epoch ends, they would retry only after a second.
         replica::EpochEnd end_of_epoch(base::LeaderEpoch epoch) const override {
-            const auto end = log_.end_of_epoch(epoch);
-            return {end.epoch, end.end};
+            if (const auto last = last_epoch(); epoch > last)
+                return {last < 0 ? epoch : last, end()};
+            const auto known = log_.end_of_epoch(epoch);
+            return {known.epoch, known.end};
         }
 
       private:

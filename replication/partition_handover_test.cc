@@ -124,6 +124,19 @@ TEST_F(HandoverTest, ALeaderThatResignsForItsSlowDiskAcknowledgesNoMore) {
         << "nobody is elected without a controller";
 }
 
+TEST_F(LeaderHandoverTest, APredecessorWithAnEmptyEpochLearnsAtOnceWhereToTruncate) {
+    partition->assign(assigned(2, 2, {0, 1}, {1, 0}));
+    auto early = attach_of_broker_1(3);
+    early.last_epoch = 2;
+    early.end = 2;
+    partition->receive(early);
+    peers.sent.clear();
+    partition->assign(assigned(3, 3, {0, 1}, {0, 1}));
+    const auto& reply = std::get<replica::AttachReply>(peers.sent.at(0).second);
+    ASSERT_TRUE(std::holds_alternative<replica::Diverged>(reply.outcome));
+    EXPECT_EQ(std::get<replica::Diverged>(reply.outcome).known.end, 2);
+}
+
 /// Broker 0 follows broker 1, and is elected.
 class SuccessorHandoverTest : public HandoverTest {
   protected:

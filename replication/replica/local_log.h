@@ -48,7 +48,7 @@ class LocalLog {
     virtual LeaderEpoch last_epoch() const = 0;
     /// Where `epoch` ends here: for the newest one end(); for one that the log has not, the largest
     /// smaller one that it has, and where the next begins; below all, the epoch itself and where
-    /// the first begins; unknown above all.
+    /// the first begins; above all, unknown or as if a later one began at end().
     virtual EpochEnd end_of_epoch(LeaderEpoch) const = 0;
 };
 
