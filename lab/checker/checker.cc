@@ -26,6 +26,7 @@ base::Status Checker::name(const Event& e) {
         if (e.partition >= trace_.partitions.size()) trace_.partitions.resize(e.partition + 1);
         trace_.partitions[e.partition].name = e.name;
         trace_.partitions[e.partition].compacted |= (e.flags & flag::compacted) != 0;
+        trace_.partitions[e.partition].pruned |= (e.flags & flag::pruned) != 0;
         return base::ok();
     }
     if (e.process >= most_processes) return base::data_loss("there are too many processes");

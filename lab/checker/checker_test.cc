@@ -95,6 +95,23 @@ TEST_F(CheckerTest, ReplicasBeginAtTheSameOffsetUnlessSomethingWasRemoved) {
     }
 }
 
+TEST_F(CheckerTest, ReplicasOfAPrunedPartitionAreComparedInTheBlocksThatBothHaveWhole) {
+    for (const base::Offset differing : {0, 10}) {
+        Checker checker;
+        ASSERT_TRUE(
+            checker.add({.op = Op::name_partition, .flags = flag::pruned, .name = "t/0"}).ok());
+        for (const uint32_t node : {0U, 1U}) {
+            const Event replica{
+                .op = Op::replica, .process = node, .offset = node == 0 ? 0 : 5, .until = 19};
+            const Event block{
+                .op = Op::replica_hash, .process = node, .offset = differing, .hash = node};
+            ASSERT_TRUE(checker.add(replica).ok());
+            ASSERT_TRUE(checker.add(block).ok());
+        }
+        EXPECT_EQ(checker.finish().findings.count(Anomaly::replica_hash), differing == 0 ? 0U : 1U);
+    }
+}
+
 TEST_F(CheckerTest, AValueInDoubtMayComeLateButNotBetween) {
     send(0);
     send(1);

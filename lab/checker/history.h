@@ -79,6 +79,8 @@ inline constexpr uint8_t deletes = 64;
 inline constexpr uint8_t fenced = 128;
 /// Of name_group: each member has an epoch of its own, as under KIP-848.
 inline constexpr uint8_t member_epochs = 1;
+/// Of name_partition: the cluster itself deletes its oldest records.
+inline constexpr uint8_t pruned = 1;
 }  // namespace flag
 
 struct Event {

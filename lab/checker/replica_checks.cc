@@ -41,13 +41,16 @@ void ReplicaChecks::judge(Trace& trace) const {
                 trace.found(Anomaly::replica_hash, partition, std::min(first.end, other.end), 0,
                             who + " end at " + std::to_string(first.end) + " and " +
                                 std::to_string(other.end));
-            if (first.start != other.start && !removes)
+            if (first.start != other.start && !removes && !trace.partitions[partition].pruned)
                 trace.found(Anomaly::replica_hash, partition, std::min(first.start, other.start), 0,
                             who + " begin at " + std::to_string(first.start) + " and " +
                                 std::to_string(other.start));
             // Each compacts by itself, and so may have other bytes.
             if (trace.partitions[partition].compacted) continue;
             for (const auto& [offset, hash] : first.blocks) {
+                // One of them has only a part of this block.
+                if (first.start != other.start && offset < std::max(first.start, other.start))
+                    continue;
                 const auto same = other.blocks.find(offset);
                 if (same != other.blocks.end() && same->second != hash)
                     trace.found(Anomaly::replica_hash, partition, offset, 0,

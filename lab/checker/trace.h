@@ -70,6 +70,7 @@ struct PartitionTrace {
     uint64_t sent = 0, acknowledged = 0, refused = 0, in_doubt = 0, polls = 0, drains = 0;
     uint64_t exempt = 0;         // acknowledged, and removed on purpose
     bool compacted = false;      // values go when their key gets another
+    bool pruned = false;         // see flag::pruned
     bool transactional = false;  // a transactional producer sends to it, so offsets have gaps
     std::vector<Skip> skips;     // where they may have
     // Times without any acknowledgement, though something was sent.

@@ -260,6 +260,7 @@ class Runner {
         ending_.leaderless = conductor.leaderless();
         run_.steps = conductor.steps();
         run_.placement = conductor.placement();
+        share_state_topic_ = conductor.share_state_topic();
         run_.seconds = recorder.now();
         if (!ending_.cut_short) {
             recorder.set_activity("reading everything once more");
@@ -312,7 +313,7 @@ class Runner {
             histories.push_back(in_folder("replicas-" + std::to_string(one.broker)));
             const base::Status hashed =
                 hash_replicas(one.directory, static_cast<uint32_t>(one.broker), settings_.seed,
-                              histories.back())
+                              histories.back(), share_state_topic_)
                     .status();
             // The full disk is the lab's problem, not the cluster's.
             if (absl::IsResourceExhausted(hashed)) return hashed;
@@ -339,6 +340,7 @@ class Runner {
     std::unique_ptr<Watch> watch_;
     std::unique_ptr<load::Load> load_;
     Ending ending_{.is_external = settings_.against.has_value()};
+    std::optional<base::Uuid> share_state_topic_;
     Observations observations_;
     Run run_;
 };
