@@ -49,6 +49,8 @@ class LabBenchmark(Benchmark):
     empty_result: dict[str, Any] = {"runs": {}}
 
     def __init__(self, options: argparse.Namespace) -> None:
+        if options.side != "moldau":
+            arguments.require_java()
         super().__init__(options)
         self.reports = self.folder / self.name
         self.reports.mkdir(exist_ok=True)
@@ -139,8 +141,6 @@ def main() -> int:
     options = arguments.read(parser)
     if options.docs and (options.only or options.side or options.quick):
         parser.error("--docs needs a whole run")
-    if options.side != "moldau":
-        arguments.require_java()
     bench = Bench(options)
     try:
         bench.run()

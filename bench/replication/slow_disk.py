@@ -110,8 +110,6 @@ def main() -> int:
     parser.add_argument("--rounds", type=int, help="default: 3, or 1 with --quick")
     parser.add_argument("--side", choices=["moldau", "kafka"], help="only one of the two")
     options = arguments.read(parser)
-    if options.side != "moldau":
-        arguments.require_java()
     bench = Bench(options)
     try:
         bench.run()
