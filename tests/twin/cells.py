@@ -58,6 +58,16 @@ def depends_on_timing(cell: Cell, count: str) -> bool:
     return count == "errors" or cell.role not in ("idempotent", "transactional")
 
 
+def not_comparable(cell: Cell, moldau: Seen) -> list[str]:
+    """The measures that say nothing if the application hung or crashed on Kafka."""
+    measures = ["errors", "pause"]  # they grow with time
+    if cell.role == "acks=0":
+        measures.append("lost")
+    if moldau.state == "running" and moldau.rebalances == 1:
+        measures.append("rebalances")  # the one by which it recovered
+    return measures
+
+
 def worse_in(cell: Cell, moldau: Seen, kafka: Seen) -> list[str]:
     """The measures in which Moldau is worse. Both states must be known."""
     def limit(count: str) -> float:
@@ -70,8 +80,7 @@ def worse_in(cell: Cell, moldau: Seen, kafka: Seen) -> list[str]:
     if STATES.index(moldau.state) > STATES.index(kafka.state):
         worse.append(moldau.state)
     if kafka.state != "running":
-        grow_with_time = ("errors", "pause", "lost") if cell.role == "acks=0" else ("errors", "pause")
-        return [measure for measure in worse if measure not in grow_with_time]
+        return [measure for measure in worse if measure not in not_comparable(cell, moldau)]
     return worse
 
 

@@ -73,6 +73,8 @@ def test_a_recording_reads_back():
     (AFFECTED, "group", Seen("hung"), QUIET, ["hung"]),
     (AFFECTED, "group", Seen("crashed"), Seen("hung"), ["crashed"]),
     (AFFECTED, "group", Seen("hung", errors=90, lost=9, pause=60), Seen("hung", errors=45, pause=30), ["lost"]),
+    (AFFECTED, "group", Seen("running", rebalances=1), Seen("hung"), []),
+    (AFFECTED, "group", Seen("running", rebalances=2), Seen("hung"), ["rebalances"]),
     (AFFECTED, "group", QUIET, Seen("crashed", 9, 9, 9, 9, 9.0), []),
 ])
 def test_the_measures_in_which_moldau_is_worse(traffic, role, moldau, kafka, worse_in):
