@@ -45,13 +45,17 @@ bool Conductor::has_effect(const ActiveFault& active) const {
         case FaultAction::fill_disk:
         case FaultAction::fill_metadata:
         case FaultAction::damage_log:
-        case FaultAction::move_clock:
         case FaultAction::misconfigure:
         case FaultAction::drop_requests:
         case FaultAction::drop_responses:
         case FaultAction::large_requests:
         case FaultAction::slow_network:
             return all_have_hit();
+        case FaultAction::move_clock:
+            // A broker that is down reads the clock when it starts.
+            return std::ranges::all_of(active.request.brokers, [&](int32_t broker) {
+                return has_hit(broker) || are_down({broker});
+            });
         case FaultAction::slow_dns:
             // Only a broker that connects resolves a name, and one that is down can't.
             return std::ranges::any_of(active.request.brokers, has_hit);
