@@ -251,3 +251,8 @@ def test_a_signal_ends_the_run_cleanly_with_a_partial_report(tmp_path):
     report = json.loads((tmp_path / "report/report.json").read_text(encoding="utf-8"))
     assert (report["verdict"], report["why"]) == ("invalid", "it was interrupted")
     assert sum(partition["sent"] for partition in report["partitions"]) > 0
+
+
+def test_a_broker_that_is_down_starts_with_its_new_clock(lab):
+    result, _ = lab("kill broker 1\nset ahead the clock of broker 1 by 240h\nstart broker 1\nheal\n", "--rate", 100)
+    assert result.code == OK, result
