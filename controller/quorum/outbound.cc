@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "controller/quorum/wire.h"
+#include "io/transport/direct/status_message.h"
 #include "io/transport/handshakes.h"
 #include "proto/raft.pb.h"
 
@@ -20,12 +21,8 @@ constexpr size_t kMaxWelcomeBytes = 64 << 10;
 Trouble trouble_of(const base::Status& status, bool was_open, bool timed_out) {
     if (timed_out) return Trouble::silent;
     if (transport::is_handshake_failure(status)) return Trouble::distrusted;
-    // There is one code for all connection errors, so only the message identifies a refused one.
-    if (status.code() == absl::StatusCode::kUnavailable)
-        return status.message().find("Connection refused") != status.message().npos
-                   ? Trouble::refused
-               : was_open ? Trouble::lost
-                          : Trouble::unreachable;
+    if (transport::is_connection_refused(status)) return Trouble::refused;
+    if (absl::IsUnavailable(status)) return was_open ? Trouble::lost : Trouble::unreachable;
     const bool broken = status.ok() || status.code() == absl::StatusCode::kCancelled ||
                         status.code() == absl::StatusCode::kUnknown ||
                         status.code() == absl::StatusCode::kInternal;

@@ -73,10 +73,13 @@ struct Http2Session::Callbacks {
                                    self.payload_end_ == std::to_address(self.input_.end());
         if ((header.flags & NGHTTP2_FLAG_END_STREAM) != 0)
             self.peer_status_ = self.is_client_ ? self.status_in_trailers() : base::ok();
+        else if (self.is_client_ && header.type == NGHTTP2_HEADERS && !self.is_grpc_response())
+            self.peer_status_ = http_failure(self.header(":status"));
         return 0;
     }
     static int on_payload(nghttp2_session*, uint8_t, int32_t, const uint8_t* data, size_t size,
                           void* user) {
+        if (of(user).peer_status_) return 0;  // the text of an error page
         const base::View payload = raw_view(data, size);
         of(user).messages_.append(payload);
         of(user).payload_end_ = std::to_address(payload.end());
@@ -240,8 +243,8 @@ std::string Http2Session::header(const std::string& name) const {
 void Http2Session::on_header(std::string name, std::string value) {
     if (has_request()) return;
     if (name == hello_key_) ++hellos_;
-    if (name == hello_key_ || name == ":path" || name == ":status" || name == "grpc-status" ||
-        name == "grpc-message")
+    if (name == hello_key_ || name == ":path" || name == ":status" || name == "content-type" ||
+        name == "grpc-status" || name == "grpc-message")
         headers_[std::move(name)] = std::move(value);
 }
 
@@ -260,11 +263,13 @@ base::Result<std::string> Http2Session::hello() const {
     return decoded;
 }
 
+bool Http2Session::is_grpc_response() const {
+    return header(":status") == "200" && header("content-type").starts_with("application/grpc");
+}
+
 base::Status Http2Session::status_in_trailers() const {
     int code = 0;
-    if (!absl::SimpleAtoi(header("grpc-status"), &code))
-        return base::unavailable("the response has no gRPC status; its HTTP status is " +
-                                 encode_status_message(header(":status")));
+    if (!absl::SimpleAtoi(header("grpc-status"), &code)) return http_failure(header(":status"));
     return {static_cast<absl::StatusCode>(code), decode_status_message(header("grpc-message"))};
 }
 

@@ -54,7 +54,7 @@ class Http2Session {
     bool has_request() const { return !is_client_ && stream_id_ > 0; }
     std::string method() const { return header(":path"); }
     base::Result<std::string> hello() const;
-    /// Set once the peer has ended the call.
+    /// Set once the peer has ended the call, or has responded with something other than gRPC.
     const std::optional<base::Status>& peer_status() const { return peer_status_; }
 
     /// Whether all of the previous message is in the output.
@@ -78,6 +78,7 @@ class Http2Session {
     std::string header(const std::string& name) const;
     void on_header(std::string name, std::string value);
     void on_request(int32_t stream_id);
+    bool is_grpc_response() const;
     base::Status status_in_trailers() const;
     void submit_trailers();
     base::View receive_short_frames(base::View input);

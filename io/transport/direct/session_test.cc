@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <random>
 #include <string>
 #include <vector>
@@ -30,6 +31,29 @@ std::string output_of(Http2Session& session) {
     for (const auto& piece : pieces.value_or(std::vector<io::Piece>()))
         out += base::as_text(std::get<base::Slice>(piece).bytes());
     return out;
+}
+
+constexpr uint8_t kDataFrame = 0, kHeadersFrame = 1, kSettingsFrame = 4;
+constexpr uint8_t kEndStream = 1, kEndHeaders = 4;
+
+std::string http2_frame(uint8_t type, uint8_t flags, int32_t stream, const std::string& payload) {
+    std::array<std::byte, 9> header{};
+    base::store_be(header.data(), static_cast<uint32_t>(payload.size() << 8 | type));
+    header[4] = std::byte{flags};
+    base::store_be(&header[5], stream);
+    return std::string(base::as_text(header)) + payload;
+}
+
+/// A server's first bytes, up to the headers of its response. HPACK writes them as literals.
+std::string response_start(const std::map<std::string, std::string>& headers, uint8_t flags = 0) {
+    std::string block;
+    for (const auto& [name, value] : headers) {
+        block += '\0';
+        for (const std::string& text : {name, value})
+            block.append(1, static_cast<char>(text.size())).append(text);
+    }
+    return http2_frame(kSettingsFrame, 0, 0, "") +
+           http2_frame(kHeadersFrame, flags | kEndHeaders, 1, block);
 }
 
 class Http2SessionTest : public testing::Test {
@@ -213,6 +237,39 @@ TEST_F(Http2SessionTest, TheStatusFollowsTheLastMessage) {
     EXPECT_EQ(client->peer_status(), status);
 }
 
+TEST_F(Http2SessionTest, AProxysBadGatewayIsARefusedConnection) {
+    output_of(*client);
+    ASSERT_TRUE(feed(*client, response_start({{":status", "502"}})).ok());
+    ASSERT_TRUE(client->peer_status().has_value()) << "the headers suffice";
+    ASSERT_TRUE(feed(*client, http2_frame(kDataFrame, kEndStream, 1, "<html>502</html>")).ok());
+    EXPECT_THAT(messages, testing::IsEmpty());
+    const base::Status status = client->peer_status().value_or(base::ok());
+    EXPECT_THAT(base::message(status), testing::HasSubstr("HTTP status 502"));
+    EXPECT_TRUE(is_connection_refused(status));
+}
+
+TEST_F(Http2SessionTest, OtherPagesAreNamedByTheirHttpStatus) {
+    for (const std::string code : {"200", "404", "503", "504"}) {
+        const auto session = Http2Session::for_client("hello-bin", max_message_bytes, {});
+        output_of(*session);
+        const std::string wire =
+            response_start({{":status", code}, {"content-type", "text/html"}}) +
+            http2_frame(kDataFrame, 0, 1, "<html>");
+        ASSERT_TRUE(feed(*session, wire).ok()) << code;
+        const base::Status status = session->peer_status().value_or(base::ok());
+        EXPECT_THAT(base::message(status), testing::EndsWith("HTTP status is " + code));
+        EXPECT_FALSE(is_connection_refused(status));
+    }
+}
+
+TEST_F(Http2SessionTest, AGrpcStatusTakesPrecedenceOverTheHttpStatus) {
+    output_of(*client);
+    const std::string wire = response_start(
+        {{":status", "204"}, {"grpc-status", "14"}, {"grpc-message", "busy"}}, kEndStream);
+    ASSERT_TRUE(feed(*client, wire).ok());
+    EXPECT_EQ(client->peer_status(), base::unavailable("busy"));
+}
+
 TEST_F(Http2SessionTest, OversizedHeadersEndTheConnection) {
     const auto other =
         Http2Session::for_client("hello-bin", 1, {.hello = std::string(32 << 10, 'x')});
@@ -223,13 +280,8 @@ TEST_F(Http2SessionTest, OversizedHeadersEndTheConnection) {
 TEST_F(Http2SessionTest, AFloodOfStreamsEndsTheConnection) {
     ASSERT_TRUE(feed(*server, output_of(*client)).ok());
     std::string flood;
-    for (uint32_t stream = 3; stream < 4000; stream += 2) {
-        std::array<std::byte, 9> empty_headers{};
-        empty_headers[3] = std::byte{1};  // HEADERS
-        empty_headers[4] = std::byte{4};  // END_HEADERS
-        base::store_be(&empty_headers[5], stream);
-        flood += base::as_text(empty_headers);
-    }
+    for (int32_t stream = 3; stream < 4000; stream += 2)
+        flood += http2_frame(kHeadersFrame, kEndHeaders, stream, "");
     EXPECT_FALSE(feed(*server, flood).ok());
 }
 

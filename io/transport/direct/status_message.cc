@@ -7,6 +7,12 @@
 
 namespace transport {
 
+namespace {
+
+constexpr std::string_view kBadGateway = "the proxy can't connect to the node: HTTP status 502";
+
+}  // namespace
+
 std::string encode_status_message(std::string_view text) {
     std::string out;
     for (const char c : text.substr(0, max_status_message_bytes)) {
@@ -28,6 +34,20 @@ std::string decode_status_message(std::string_view text) {
         text.remove_prefix(is_escape ? escape_bytes : 1);
     }
     return out;
+}
+
+base::Status http_failure(std::string_view http_status) {
+    if (http_status == "502") return base::unavailable(std::string(kBadGateway));
+    return base::unavailable("the response is not gRPC's; its HTTP status is " +
+                             encode_status_message(http_status));
+}
+
+/// There is one code for all connection errors, so only the message identifies a refused one.
+/// nginx responds with 502, and Envoy with a gRPC status that quotes the error.
+bool is_connection_refused(const base::Status& status) {
+    const std::string message = base::message(status);
+    return absl::IsUnavailable(status) &&
+           (message == kBadGateway || message.find("Connection refused") != std::string::npos);
 }
 
 }  // namespace transport
