@@ -63,6 +63,11 @@ bool survives_uring_calls() {
            status == 0;
 }
 
+/// A signal or a lack of memory. The kernel has not consumed the request.
+bool is_transient_submit_error(int error) {
+    return error == EINTR || error == EAGAIN || error == EBUSY || error == ENOMEM;
+}
+
 class UringWriter final : public AsyncWriter {
   public:
     UringWriter(Descriptor file, std::string path)
@@ -98,7 +103,7 @@ class UringWriter final : public AsyncWriter {
         position_ = position;
         size_ = static_cast<unsigned>(bytes.size());
         submit();
-        if (state_ == State::broken) return shard.post(std::move(ended));
+        if (state_ != State::submitted) return shard.post(std::move(ended));
         when_readable(shard, ring_.ring_fd, std::move(ended));
     }
 
@@ -110,7 +115,7 @@ class UringWriter final : public AsyncWriter {
     }
 
     base::Status wait() override {
-        if (state_ == State::broken) return write_blocking();
+        if (state_ != State::submitted) return write_blocking();
         const int result = completion();
         if (must_repeat(result)) return write_blocking();
         return result < 0 ? sync_error(-result) : base::ok();
@@ -120,17 +125,20 @@ class UringWriter final : public AsyncWriter {
     enum class State : uint8_t {
         unused,
         submitted,
-        broken,  // the ring holds a request that must never be submitted
+        rejected,  // for now: the next write overwrites the request, which is still in the ring
+        broken,    // the ring holds a request that must never be submitted
     };
 
     /// A completion stays in the ring until the next write. Otherwise a wait() on another thread
     /// could consume it before the event loop has seen the ring readable.
     void submit() {
         if (state_ == State::submitted) io_uring_cq_advance(&ring_, 1);
-        io_uring_sqe* const request = io_uring_get_sqe(&ring_);
-        io_uring_prep_write(request, file_.get(), buffer_.data(), size_, position_);
-        request->rw_flags = RWF_DSYNC;
-        state_ = io_uring_submit(&ring_) == 1 ? State::submitted : State::broken;
+        if (state_ != State::rejected) request_ = io_uring_get_sqe(&ring_);
+        io_uring_prep_write(request_, file_.get(), buffer_.data(), size_, position_);
+        request_->rw_flags = RWF_DSYNC;
+        const int result = io_uring_submit(&ring_);
+        if (result == 1) state_ = State::submitted;
+        else state_ = is_transient_submit_error(-result) ? State::rejected : State::broken;
     }
 
     /// The bytes written, or a negated errno. Blocks.
@@ -164,6 +172,7 @@ class UringWriter final : public AsyncWriter {
     const Descriptor file_;
     const std::string path_;
     io_uring ring_{};
+    io_uring_sqe* request_ = nullptr;  // the latest
     uint64_t position_ = 0;
     unsigned size_ = 0;
     bool has_ring_ = false;

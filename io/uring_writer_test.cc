@@ -92,21 +92,46 @@ TEST_F(UringWriterTest, AFailedWriteIsRepeatedAndReported) {
     EXPECT_EQ(writer_->wait(), base::ok());
 }
 
-/// Makes the system call fatal for this thread and its children.
-void kill_on(uint32_t system_call) {
+/// Has seccomp take the action on the system call, for this thread and its children.
+void filter_call(uint32_t system_call, uint32_t action) {
     std::array<sock_filter, 4> rules{{{BPF_LD | BPF_W | BPF_ABS, 0, 0, offsetof(seccomp_data, nr)},
                                       {BPF_JMP | BPF_JEQ | BPF_K, 0, 1, system_call},
-                                      {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_KILL_PROCESS},
+                                      {BPF_RET | BPF_K, 0, 0, action},
                                       {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ALLOW}}};
     const sock_fprog filter{rules.size(), rules.data()};
     ASSERT_EQ(::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), 0);
     ASSERT_EQ(::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter), 0);
 }
 
+TEST_F(UringWriterTest, ATransientErrorOfASubmissionAffectsOnlyThatWrite) {
+    const base::Bytes first(block, std::byte{1}), second(block, std::byte{2});
+    for (const uint32_t error : {EINTR, EAGAIN}) {
+        run_on(shards_->at(0), [&] { filter_call(SYS_io_uring_enter, SECCOMP_RET_ERRNO | error); });
+        write(0, 0, first);
+        EXPECT_FALSE(writer_->is_done()) << "repeating it blocks";
+        EXPECT_EQ(writer_->wait(), base::ok());
+        ASSERT_TRUE(writer_->is_usable());
+        write(1, block, second);
+        EXPECT_TRUE(writer_->is_done());
+        EXPECT_EQ(writer_->wait(), base::ok());
+        EXPECT_EQ(read(0, block), first) << "the rejected request was submitted later";
+        EXPECT_EQ(read(block, block), second);
+    }
+}
+
+TEST_F(UringWriterTest, ALastingErrorOfASubmissionEndsTheWriter) {
+    run_on(shards_->at(0), [] { filter_call(SYS_io_uring_enter, SECCOMP_RET_ERRNO | EPERM); });
+    const base::Bytes bytes(block, std::byte{1});
+    write(0, 0, bytes);
+    EXPECT_EQ(writer_->wait(), base::ok());
+    EXPECT_EQ(read(0, block), bytes);
+    EXPECT_FALSE(writer_->is_usable());
+}
+
 TEST_F(UringWriterTest, ASeccompFilterThatKillsIsDetected) {
     const auto open_under_filter = [&](size_t shard, uint32_t fatal_call) {
         return run_on(shards_->at(shard), [&] {
-            kill_on(fatal_call);
+            filter_call(fatal_call, SECCOMP_RET_KILL_PROCESS);
             return base::message(file_->async_writer().status());
         });
     };
