@@ -23,12 +23,16 @@ fuzz_target(meta_properties
 fuzz_target(raft_message
     SOURCES base/protobuf.cc controller/quorum/wire.cc controller/raft/configuration.cc controller/raft/message.cc
     DEPS quorum)
+fuzz_target(http2_session
+    SOURCES io/transport/direct/message_buffer.cc io/transport/direct/session.cc io/transport/direct/status_message.cc
+    DEPS io PkgConfig::nghttp2 spdlog::spdlog)
 fuzz_target(replication_message SOURCES base/protobuf.cc replication/streams/wire.cc DEPS replication_streams)
 
 # Every test run replays the corpus, with any compiler.
 foreach(pair broker_request=broker metadata_rows=quorum group_records=groups identity=identity
              metadata_records=metadata properties=config registry=registry_api schema=schema_formats
-             meta_properties=broker raft_message=quorum replication_message=replication_streams)
+             meta_properties=broker raft_message=quorum replication_message=replication_streams
+             http2_session=transport)
     string(REGEX MATCH "(.*)=(.*)" _ ${pair})
     set(name ${CMAKE_MATCH_1})
     moldau_test(fuzz_${name}_test
