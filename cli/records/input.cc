@@ -101,7 +101,8 @@ base::Result<std::optional<std::string>> part_field(std::string_view line, const
     const registry::JsonOptions options{
         .max_depth = registry::kMaxRecordDepth + 1,
         .max_nodes = line.size(),
-        .real_as_text = [](std::string_view literal) { return std::string(literal); }};
+        .real_as_text = [](std::string_view literal) { return std::string(literal); },
+        .reject_repeated_keys = true};
     ASSIGN_OR_RETURN(const auto ordered, registry::parse_json(line, options));
     std::string text;
     registry::append_json(text, ordered.at(name));

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/utf8.h"
+#include "registry/formats/schema.h"
 
 namespace registry {
 namespace {
@@ -35,8 +36,12 @@ class BoundedJsonBuilder {
 
     bool key(std::string& key) {
         Container& object = open_.back();
-        object.next = object.positions.try_emplace(key, object.values.size()).first->second;
-        return true;
+        const auto [entry, is_new] = object.positions.try_emplace(key, object.values.size());
+        object.next = entry->second;
+        if (is_new || !options_.reject_repeated_keys) return true;
+        error_ = base::invalid(
+            fmt::format("an object has the key {} twice; remove one", json_excerpt(key)));
+        return false;
     }
 
     bool end_array() {
@@ -153,6 +158,61 @@ base::Result<OrderedJson> parse_json(std::string_view text, const JsonOptions& o
     OrderedJson::sax_parse(text, &builder, OrderedJson::input_format_t::json, /*strict=*/true,
                            options.allow_comments);
     return builder.take();
+}
+
+base::Result<OrderedJson> parse_input_record(std::string_view text) {
+    if (text.size() > kMaxRecordJsonBytes)
+        return base::exhausted(fmt::format("the record has {} bytes of JSON, and the limit is {}",
+                                           text.size(), kMaxRecordJsonBytes));
+    // An Avro union or a Protobuf list adds a level of JSON, but none to the record.
+    return parse_json(
+        text, {.max_depth = 2 * (kMaxRecordDepth + 1),
+               .max_nodes = text.size(),
+               .real_as_text = [](std::string_view literal) { return std::string(literal); },
+               .reject_repeated_keys = true});
+}
+
+std::optional<DecimalLiteral> split_literal(std::string_view literal) {
+    if (literal.starts_with('-')) literal.remove_prefix(1);
+    int32_t exponent = 0;
+    if (const size_t e = literal.find_first_of("eE"); e != std::string_view::npos) {
+        const std::string_view text = literal.substr(literal[e + 1] == '+' ? e + 2 : e + 1);
+        if (std::from_chars(text.begin(), text.end(), exponent).ec != std::errc()) return {};
+        literal = literal.substr(0, e);
+    }
+    DecimalLiteral decimal{std::string(literal), exponent};
+    if (const size_t point = literal.find('.'); point != std::string_view::npos) {
+        decimal.digits.erase(point, 1);
+        decimal.exponent -= static_cast<int64_t>(literal.size() - point - 1);
+    }
+    std::string& digits = decimal.digits;
+    digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));
+    return decimal;
+}
+
+std::optional<std::string> scaled_digits(std::string_view literal, int64_t scale,
+                                         size_t max_digits) {
+    std::optional<DecimalLiteral> decimal = split_literal(literal);
+    if (!decimal) return std::nullopt;
+    std::string& digits = decimal->digits;
+    if (digits == "0") return digits;
+    const int64_t size = std::ssize(digits) + decimal->exponent + scale;
+    if (size <= static_cast<int64_t>(digits.find_last_not_of('0')) ||
+        size > static_cast<int64_t>(max_digits))
+        return std::nullopt;
+    digits.resize(static_cast<size_t>(size), '0');
+    return digits;
+}
+
+OrderedJson exact_integer(const OrderedJson& literal) {
+    constexpr size_t kMaxDigits = 20;
+    std::string text;
+    append_json(text, literal);
+    const std::optional<std::string> digits = scaled_digits(text, 0, kMaxDigits);
+    if (!digits) return nullptr;
+    OrderedJson number = OrderedJson::parse(text.starts_with('-') ? "-" + *digits : *digits);
+    if (!number.is_number_integer()) return nullptr;
+    return number;
 }
 
 void append_json(std::string& out, const OrderedJson& value, KeyOrder order) {

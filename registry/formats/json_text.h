@@ -1,6 +1,8 @@
 #pragma once
 #include <cstddef>
+#include <cstdint>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,11 +22,30 @@ struct JsonOptions {
     /// If set, a number that is no 64-bit integer is not rounded to a double, but kept as the text
     /// that this returns for its literal. Only append_json() understands such a value.
     std::string (*real_as_text)(std::string_view literal) = nullptr;
+    /// Otherwise a repeated key keeps its first position and its last value.
+    bool reject_repeated_keys = false;
 };
 
-/// kInvalidArgument with the line and column, or kResourceExhausted. A repeated key keeps its
-/// first position and its last value.
+/// kInvalidArgument with the line and column, or kResourceExhausted.
 base::Result<OrderedJson> parse_json(std::string_view text, const JsonOptions& options);
+
+/// Parses a record that a user wants encoded, in any format. Nothing is lost: a repeated key is an
+/// error, and a number that is no 64-bit integer keeps its literal, as a binary value.
+base::Result<OrderedJson> parse_input_record(std::string_view text);
+
+/// A number's literal as `digits` times ten to the power of `exponent`, without its sign.
+struct DecimalLiteral {
+    std::string digits;
+    int64_t exponent = 0;
+};
+/// Nothing if the exponent is absurdly large.
+std::optional<DecimalLiteral> split_literal(std::string_view literal);
+/// The digits of `literal` times ten to the power of `scale`. Nothing if that is no integer, or has
+/// more than `max_digits`.
+std::optional<std::string> scaled_digits(std::string_view literal, int64_t scale,
+                                         size_t max_digits);
+/// The 64-bit integer that equals a kept literal such as 1200.0 or 12e2, or null.
+OrderedJson exact_integer(const OrderedJson& literal);
 
 enum class KeyOrder { AsParsed, Sorted };
 

@@ -37,6 +37,33 @@ TEST(JsonText, EnforcesLimitsExactly) {
                 testing::ContainsRegex("EXHAUSTED.* 10 values"));
 }
 
+TEST(JsonText, AnInputRecordLosesNothing) {
+    const std::string text = R"({"a":[12.50,1e2,123456789012345678901234567890],"b":{"a":1}})";
+    std::string out;
+    append_json(out, parse_input_record(text).value());
+    EXPECT_EQ(out, text);
+    EXPECT_EQ(parse_input_record(R"([{"a":1,"a":1}])").status(),
+              base::invalid(R"(an object has the key "a" twice; remove one)"));
+}
+
+TEST(JsonText, FindsTheIntegerThatEqualsALiteral) {
+    const std::pair<const char*, const char*> cases[] = {
+        {"1200.0", "1200"},
+        {"-12E+2", "-1200"},
+        {"0.0e-9", "0"},
+        {"1200e-2", "12"},
+        {"18446744073709551615.0", "18446744073709551615"},
+        {"-9223372036854775808.0", "-9223372036854775808"},
+        {"18446744073709551616", "null"},
+        {"1201e-2", "null"},
+        {"1.0000000000000000001", "null"},
+        {"1e-99999999999", "null"},
+        {"1e300", "null"},
+    };
+    for (const auto& [literal, integer] : cases)
+        EXPECT_EQ(exact_integer(parse_input_record(literal).value()).dump(), integer) << literal;
+}
+
 TEST(JsonText, RejectsInvalidText) {
     using namespace std::string_view_literals;
     for (const std::string_view text :
