@@ -41,15 +41,12 @@ struct SchemaUpload : SchemaCommand {
     /// The registry has accepted the schema, so it is no error if it can't be parsed here.
     static void warn_if_unverifiable(RegistryClient& client, const RegisteredSchema& schema) {
         constexpr size_t max_warnings = 10;
-        if (schema.type != registry::SchemaType::Json) return;
+        if (schema.type == registry::SchemaType::Protobuf) return;
         const auto parsed = client.parse(schema);
         if (!parsed.ok()) return;
         std::vector<std::string> warnings = (*parsed)->warnings();
         warnings.resize(std::min(warnings.size(), max_warnings));
-        for (const std::string& warning : warnings)
-            print_warning(warning +
-                          ", so strict validation and `moldau produce` reject each record that it "
-                          "applies to");
+        for (const std::string& warning : warnings) print_warning(warning);
     }
 };
 

@@ -5,7 +5,9 @@ schema, the new schema and a record as JSON. avro_verdicts reads the three schem
 """
 
 import collections
+import datetime
 import pathlib
+import re
 import subprocess
 from collections.abc import Iterable, Sequence
 
@@ -30,6 +32,13 @@ def results(command: Sequence[object], rows: Iterable[Sequence[str]]) -> list[li
     return [line.split("\t") for line in process.stdout.split("\n")[:-1]]
 
 
+def with_dates_as_days(record: str) -> str:
+    """Java's JSON encoder ignores logical types."""
+    epoch = datetime.date(1970, 1, 1)
+    return re.sub(r'"(\d{4}-\d\d-\d\d)"', lambda date: str((datetime.date.fromisoformat(date[1]) - epoch).days),
+                  record)
+
+
 def test_texts_verdicts_and_records_equal_those_of_apache_avro() -> None:
     try:
         install()
@@ -41,6 +50,7 @@ def test_texts_verdicts_and_records_equal_those_of_apache_avro() -> None:
                      ([*case[:3], *row[:2]] for case, row in zip(cases, expected, strict=True)))
 
     for case, ours, theirs in zip(cases, actual, expected, strict=True):
+        ours[1:2] = map(with_dates_as_days, ours[1:2])
         assert dict(zip(RESULTS, ours, strict=False)) == dict(zip(RESULTS, theirs, strict=True)), (
             f"MOLDAU_SEED={SEED}\nreference: {case[0]}\nold: {case[1]}\nnew: {case[2]}")
     # All four pairs of verdicts, and invalid schemas, are common.

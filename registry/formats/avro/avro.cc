@@ -6,6 +6,7 @@
 #include "registry/formats/avro/decoder.h"
 #include "registry/formats/avro/defaults.h"
 #include "registry/formats/avro/encoder.h"
+#include "registry/formats/avro/logical.h"
 #include "registry/formats/avro/parser.h"
 #include "registry/formats/avro/printer.h"
 
@@ -32,6 +33,9 @@ class AvroSchema final : public Schema {
     std::string normalized_text() const override { return text(avro::TextForm::Normalized); }
     std::string resolved_text() const override { return text(avro::TextForm::Resolved); }
     Names invalid_names() const override { return graph_.invalid_names; }
+    std::vector<std::string> warnings() const override {
+        return avro::ignored_logical_types(graph_);
+    }
 
     base::Status validate(base::View payload) const override {
         return avro::validate_payload(*graph_.root, payload);

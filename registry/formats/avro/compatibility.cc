@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "base/contains.h"
+#include "registry/formats/avro/logical.h"
 #include "registry/formats/avro/messages.h"
 
 namespace registry::avro {
@@ -12,6 +13,18 @@ bool is_promotion(Kind from, Kind to) {
     const auto is_number = [](Kind kind) { return kind >= Kind::Int && kind <= Kind::Double; };
     const auto is_text = [](Kind kind) { return kind == Kind::Bytes || kind == Kind::String; };
     return (is_number(from) && is_number(to) && from < to) || (is_text(from) && is_text(to));
+}
+
+/// The branch of `reader` in which a resolver puts a primitive, whatever its logical type, or null.
+const Type* branch_for_primitive(const Type& reader, const Type& writer) {
+    if (const Type* same = reader.branch(writer.name)) return same;
+    std::optional<size_t> first;
+    for (const Kind kind : {Kind::Long, Kind::Float, Kind::Double, Kind::Bytes, Kind::String}) {
+        const auto position = reader.position(kind_name(kind));
+        if (position && is_promotion(writer.kind, kind) && (!first || position < first))
+            first = position;
+    }
+    return first ? reader.branches[*first] : nullptr;
 }
 
 class Comparison {
@@ -61,9 +74,10 @@ class Comparison {
     bool reads_by_kind(const Type& reader, const Type& writer) {
         if (writer.kind == Kind::Union) return reads_all_branches(reader, writer);
         if (reader.kind == Kind::Union) return reads_by_some_branch(reader, writer);
-        if (reader.kind != writer.kind)
-            return is_promotion(writer.kind, reader.kind) ||
-                   fail([&] { return messages_.type_mismatch(reader, writer); });
+        if (reader.kind != writer.kind && !is_promotion(writer.kind, reader.kind))
+            return fail([&] { return messages_.type_mismatch(reader, writer); });
+        if (!keeps_meaning(reader, writer))
+            return fail([&] { return messages_.logical_mismatch(reader, writer); });
         if (is_named(reader.kind)) return reads_named(reader, writer);
         if (is_primitive(reader.kind)) return true;
         path_.emplace_back();
@@ -84,6 +98,9 @@ class Comparison {
     }
 
     bool reads_by_some_branch(const Type& reader, const Type& writer) {
+        if (is_primitive(writer.kind))
+            if (const Type* branch = branch_for_primitive(reader, writer))
+                return reads(*branch, writer);
         // Usually the branch has kept its name, and then large unions need no search.
         const Type* same = reader.branch(writer.name);
         if (same != nullptr && reads_silently(*same, writer)) return true;

@@ -4,8 +4,8 @@
 
 namespace registry::avro {
 
-/// The specification's "Schema Resolution", for all data that `writer` allows. Logical types don't
-/// count, and named types match by their unqualified name.
+/// The specification's "Schema Resolution", for all data that `writer` allows. Named types match by
+/// their unqualified name. Unlike in Java's library, logical types count: see keeps_meaning().
 base::Result<Incompatibilities> compare_types(const Type& reader, const Type& writer,
                                               const CompareOptions& options, Budget& budget);
 

@@ -45,7 +45,46 @@ TEST(AvroCompatibility, PromotesOnlyWhatTheSpecificationLists) {
             EXPECT_EQ(rules("'" + to + "'", "'" + from + "'").empty(),
                       from == to || promotions.contains((from + " ").append(to)))
                 << from << " to " << to;
-    EXPECT_THAT(rules("{'type':'long','logicalType':'time-micros'}", "'int'"), IsEmpty());
+    EXPECT_THAT(rules("{'type':'long','logicalType':'timestamp-micros'}", "'int'"), IsEmpty());
+}
+
+TEST(AvroCompatibility, ALogicalTypeMustKeepItsMeaningAndItsValues) {
+    const std::string millis = logical("long", "timestamp-millis");
+    const std::string micros = logical("long", "timestamp-micros");
+    // Each is a reader and a writer.
+    const std::pair<std::string, std::string> compatible[] = {
+        {decimal(9, 2), decimal(6, 2)},
+        {"'bytes'", decimal(6, 2)},
+        {millis, "'long'"},
+        {"'long'", millis},
+        {logical("string", "email"), "'string'"},
+        {logical("string", "email"), logical("string", "email")},
+    };
+    const std::pair<std::string, std::string> incompatible[] = {
+        {decimal(9, 4), decimal(9, 2)},
+        {decimal(6, 2), decimal(9, 2)},
+        {fixed_decimal(8, 9, 4), fixed_decimal(8, 9, 2)},
+        {decimal(6, 2), "'bytes'"},
+        {logical("string", "uuid"), "'string'"},
+        {micros, millis},
+        {logical("long", "local-timestamp-millis"), millis},
+        {millis, logical("int", "date")},
+        {logical("long", "time-micros"), logical("int", "time-millis")},
+        {logical("long", "timestamp-seconds"), millis},
+        {decimal(2, 4), decimal(2, 3)},
+        {"['string'," + decimal(9, 4) + "]", decimal(9, 2)},
+        {"[" + micros + ",'double']", logical("int", "date")},
+    };
+    for (const auto& [reader, writer] : compatible)
+        EXPECT_THAT(rules(reader, writer), IsEmpty()) << reader << writer;
+    for (const auto& [reader, writer] : incompatible)
+        EXPECT_THAT(rules(with_field(reader), with_field(writer)),
+                    ElementsAre("R.f LOGICAL_TYPE_CHANGED"))
+            << reader << writer;
+    EXPECT_EQ(message(with_field(decimal(9, 2)), with_field(decimal(9, 4)), false),
+              "R.f: the type changes from decimal(9,2) to decimal(9,4), so the old schema would "
+              "misread or reject values of the new schema; keep decimal(9,2), and add a field for "
+              "the new type (LOGICAL_TYPE_CHANGED)");
 }
 
 TEST(AvroCompatibility, FieldsMatchByNameOrAliasOrNeedADefault) {

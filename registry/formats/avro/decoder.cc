@@ -9,6 +9,7 @@
 #include "base/unicode.h"
 #include "base/utf8.h"
 #include "base/varint.h"
+#include "registry/formats/avro/logical.h"
 
 namespace registry::avro {
 namespace {
@@ -28,7 +29,7 @@ class Decoder {
         : in_(payload), size_(payload.size()), values_left_(max_values(size_)), json_(json) {}
 
     base::Status decode(const Type& root) {
-        if (root.kind == Kind::Bytes ? read_bytes(size_) : read(root, 0)) {
+        if (root.kind == Kind::Bytes ? read_bytes(root, size_) : read(root, 0)) {
             if (fits_json_limit(0) && in_.empty()) return base::ok();
             if (failure_.ok())
                 reject(
@@ -87,19 +88,19 @@ class Decoder {
             case Kind::Boolean:
                 return read_boolean();
             case Kind::Int:
-                return read_integer(base::take_zigzag32(in_), "int");
+                return read_integer(type, base::take_zigzag32(in_));
             case Kind::Long:
-                return read_integer(base::take_zigzag64(in_), "long");
+                return read_integer(type, base::take_zigzag64(in_));
             case Kind::Float:
                 return read_real<float>();
             case Kind::Double:
                 return read_real<double>();
             case Kind::Bytes:
-                return read_length(size) && read_bytes(size);
+                return read_length(size) && read_bytes(type, size);
             case Kind::String:
-                return read_string();
+                return read_string_value(type);
             case Kind::Fixed:
-                return read_bytes(type.size);
+                return read_bytes(type, type.size);
             case Kind::Enum:
                 return read_enum(type);
             case Kind::Union:
@@ -135,9 +136,15 @@ class Decoder {
         return true;
     }
 
-    bool read_integer(std::optional<int64_t> value, std::string_view role) {
-        if (!value) return reject_varint(role);
-        if (json_ != nullptr) *json_ += std::to_string(*value);
+    bool reject_logical(const Type& type) {
+        return reject(fmt::format("the value is not a valid {} ({})", logical_text(type),
+                                  logical_example(type)));
+    }
+
+    bool read_integer(const Type& type, std::optional<int64_t> value) {
+        if (!value) return reject_varint(kind_name(type.kind));
+        if (json_ == nullptr) return is_valid_integer(type, *value) || reject_logical(type);
+        emit(readable_integer(type, *value).value_or(std::to_string(*value)));
         return true;
     }
 
@@ -159,20 +166,27 @@ class Decoder {
         return true;
     }
 
-    bool read_bytes(size_t size) {
+    bool read_bytes(const Type& type, size_t size) {
         base::View bytes;
         if (!take(size, bytes) || !fits_json_limit(size)) return false;
-        if (json_ != nullptr) append_latin1_string(*json_, bytes);
+        if (json_ == nullptr) return is_valid_content(type, bytes) || reject_logical(type);
+        if (const auto readable = readable_content(type, bytes)) emit(*readable);
+        else append_latin1_string(*json_, bytes);
         return true;
     }
 
-    bool read_string() {
+    bool read_string(base::View& bytes) {
         size_t size = 0;
-        base::View bytes;
         if (!read_length(size) || !take(size, bytes) || !fits_json_limit(size)) return false;
         if (!base::valid_utf8(base::as_text(bytes))) return reject("the string is not UTF-8");
         emit_string(base::as_text(bytes));
         return true;
+    }
+
+    bool read_string_value(const Type& type) {
+        base::View bytes;
+        if (!read_string(bytes)) return false;
+        return json_ != nullptr || is_valid_content(type, bytes) || reject_logical(type);
     }
 
     bool read_index(size_t count, std::string_view owner, size_t& index) {
@@ -240,7 +254,7 @@ class Decoder {
     bool read_element(const Type& container, size_t index, size_t depth) {
         if (index > 0) emit(",");
         const bool is_map = container.kind == Kind::Map;
-        if (!is_map || read_string()) {
+        if (base::View key; !is_map || read_string(key)) {
             if (is_map) emit(":");
             if (read(*container.element, depth + 1)) return true;
         }

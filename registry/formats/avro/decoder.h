@@ -10,9 +10,11 @@ namespace registry::avro {
 /// may have this many, to keep the time linear.
 constexpr size_t max_values(size_t payload_bytes) { return 1000 + 32 * payload_bytes; }
 
+/// Also checks the values of logical types.
 base::Status validate_payload(const Type& root, base::View payload);
 /// Avro's JSON encoding: a union's value is wrapped as {"branch": value} unless it is null, and
-/// each byte of `bytes` and `fixed` is one character.
+/// each byte of `bytes` and `fixed` is one character. But a logical type has its readable form
+/// (logical.h), and a value that is invalid only for its logical type is still shown.
 base::Result<std::string> payload_to_json(const Type& root, base::View payload);
 /// The full name of `root`, or for a union, of the payload's branch.
 base::Result<std::string> payload_type_name(const Type& root, base::View payload);

@@ -6,32 +6,52 @@
 #include <cmath>
 #include <limits>
 
+#include "absl/functional/function_ref.h"
+#include "absl/strings/numbers.h"
 #include "base/utf8.h"
 #include "base/varint.h"
 #include "registry/formats/avro/defaults.h"
+#include "registry/formats/avro/logical.h"
 
 namespace registry::avro {
 namespace {
 
-/// Each character is one byte. Nothing if one is above U+00FF.
-std::optional<std::string> to_latin1(std::string_view utf8) {
-    std::string bytes;
+/// Each character is one byte. Nothing if one is above U+00FF, or the bytes don't fit `type`.
+std::optional<base::Bytes> characters_as_content(const Type& type, const OrderedJson& value) {
+    if (!value.is_string()) return std::nullopt;
+    const auto& utf8 = value.get_ref<const std::string&>();
+    base::Bytes bytes;
     for (size_t i = 0; i < utf8.size(); ++i) {
         const auto lead = static_cast<unsigned char>(utf8[i]);
         if (lead > 0xC3) return std::nullopt;
-        bytes += static_cast<char>(lead < 0x80 ? lead : (lead << 6) | (utf8[++i] & 0x3F));
+        bytes.push_back(
+            static_cast<std::byte>(lead < 0x80 ? lead : (lead & 3) << 6 | (utf8[++i] & 0x3F)));
     }
+    if ((type.kind == Kind::Fixed && bytes.size() != type.size) || !is_valid_content(type, bytes))
+        return std::nullopt;
     return bytes;
 }
 
 std::optional<double> to_real(const OrderedJson& value) {
     if (value.is_number()) return value.get<double>();
+    if (double number = 0; value.is_binary()) {
+        const std::string literal(value.get_binary().begin(), value.get_binary().end());
+        return absl::SimpleAtod(literal, &number) ? std::optional(number) : std::nullopt;
+    }
     if (!value.is_string()) return std::nullopt;
     const auto& text = value.get_ref<const std::string&>();
     if (text == "NaN") return std::numeric_limits<double>::quiet_NaN();
     if (text == "Infinity") return std::numeric_limits<double>::infinity();
     if (text == "-Infinity") return -std::numeric_limits<double>::infinity();
     return std::nullopt;
+}
+
+/// A whole number with a point or an exponent, or a date or time as text.
+std::optional<int64_t> converted_integer(const Type& type, const OrderedJson& value) {
+    if (!value.is_binary()) return integer_from_readable(type, value);
+    const OrderedJson integer = exact_integer(value);
+    if (!is_integer_of(type.kind, integer)) return std::nullopt;
+    return integer.get<int64_t>();
 }
 
 /// Branches that would change a plain value, or round it, come later.
@@ -42,7 +62,7 @@ int trial_round(Kind kind) {
 
 /// Most failures only end the trial of a branch, so the text is made at the end.
 struct Mismatch {
-    enum class Problem { WrongValue, MissingField, UnknownField };
+    enum class Problem { WrongValue, MissingField, UnknownField, AmbiguousDecimal };
 
     Problem problem = Problem::WrongValue;
     const Type* type = nullptr;
@@ -53,12 +73,24 @@ struct Mismatch {
     std::string text() const {
         if (problem == Problem::MissingField) return "the field is missing, and has no default";
         if (problem == Problem::UnknownField) return type_text(*type) + " has no such field";
+        if (problem == Problem::AmbiguousDecimal) return ambiguity_text();
+        if (type->logical.kind != LogicalKind::None)
+            return fmt::format("expected {} ({}), not {}", logical_text(*type),
+                               logical_example(*type), json_excerpt(*value));
         std::string expected = type_text(*type);
         if (type->kind == Kind::Enum) expected += fmt::format(" ({})", short_list(type->symbols));
         if (type->kind == Kind::Bytes) expected += " (a string of characters up to U+00FF)";
         if (type->kind == Kind::Fixed)
             expected += fmt::format(" (a string of {} characters up to U+00FF)", type->size);
         return fmt::format("expected {}, not {}", expected, json_excerpt(*value));
+    }
+
+    std::string ambiguity_text() const {
+        const auto& quoted = value->get_ref<const std::string&>();
+        return fmt::format(
+            "{} can mean that number, or the bytes of {}; write the decimal without quotes",
+            json_excerpt(*value),
+            readable_content(*type, base::as_bytes(quoted)).value_or("another one"));
     }
 };
 
@@ -67,7 +99,7 @@ class Encoder {
     explicit Encoder(size_t json_bytes) : budget_(1'000'000 + 8 * json_bytes) {}
 
     base::Result<base::Bytes> encode(const Type& root, const OrderedJson& value) {
-        if (root.kind == Kind::Bytes ? write_bytes(root, value, false) : write(root, value, {}))
+        if (root.kind == Kind::Bytes ? write_bytes(root, value, {}, false) : write(root, value, {}))
             return std::move(out_);
         if (stopped_)
             return base::exhausted(
@@ -83,9 +115,12 @@ class Encoder {
         size_t depth = 0;
         /// Inside a schema's default, unions are never wrapped, and unknown fields are ignored.
         bool in_default = false;
+        /// Whether a value may have a form that Avro's JSON encoding lacks: the readable one of a
+        /// logical type, or 12.0 for an integer.
+        bool converts = true;
 
         Context inner(bool is_default = false) const {
-            return {depth + 1, in_default || is_default};
+            return {depth + 1, in_default || is_default, converts && !is_default};
         }
     };
 
@@ -125,19 +160,16 @@ class Encoder {
                 return true;
             case Kind::Int:
             case Kind::Long:
-                if (!is_integer_of(type.kind, value)) return reject(type, value);
-                base::put_zigzag(out_, value.get<int64_t>());
-                return true;
+                return write_integer(type, value, context);
             case Kind::Float:
                 return write_real<float>(type, value);
             case Kind::Double:
                 return write_real<double>(type, value);
             case Kind::String:
-                if (!value.is_string()) return reject(type, value);
-                return put_string(value.get_ref<const std::string&>());
+                return write_string(type, value);
             case Kind::Bytes:
             case Kind::Fixed:
-                return write_bytes(type, value, type.kind == Kind::Bytes);
+                return write_bytes(type, value, context, type.kind == Kind::Bytes);
             case Kind::Enum:
                 return write_enum(type, value);
             case Kind::Array:
@@ -151,6 +183,22 @@ class Encoder {
         return false;
     }
 
+    bool write_integer(const Type& type, const OrderedJson& value, Context context) {
+        std::optional<int64_t> number;
+        if (is_integer_of(type.kind, value)) number = value.get<int64_t>();
+        else if (context.converts) number = converted_integer(type, value);
+        if (!number || !is_valid_integer(type, *number)) return reject(type, value);
+        base::put_zigzag(out_, *number);
+        return true;
+    }
+
+    bool write_string(const Type& type, const OrderedJson& value) {
+        if (!value.is_string()) return reject(type, value);
+        const auto& text = value.get_ref<const std::string&>();
+        return is_valid_content(type, base::as_bytes(text)) ? put_string(text)
+                                                            : reject(type, value);
+    }
+
     template <class Real>
     bool write_real(const Type& type, const OrderedJson& value) {
         const auto number = to_real(value);
@@ -161,16 +209,20 @@ class Encoder {
         return true;
     }
 
-    bool write_bytes(const Type& type, const OrderedJson& value, bool with_length) {
-        if (!value.is_string()) return reject(type, value);
-        const auto& text = value.get_ref<const std::string&>();
-        if (!spend(text.size() / 8)) return false;
-        const auto bytes = to_latin1(text);
-        if (!bytes || (type.kind == Kind::Fixed && bytes->size() != type.size))
-            return reject(type, value);
-        if (with_length) put_count(bytes->size());
-        put(base::as_bytes(*bytes));
-        return true;
+    bool write_bytes(const Type& type, const OrderedJson& value, Context context,
+                     bool with_length) {
+        if (value.is_string() && !spend(value.get_ref<const std::string&>().size() / 8))
+            return false;
+        std::optional<base::Bytes> content = characters_as_content(type, value);
+        if (content && !context.in_default && is_quoted_decimal(type, base::as_text(*content))) {
+            mismatch_ = {Mismatch::Problem::AmbiguousDecimal, &type, &value};
+            return false;
+        }
+        if (!content && context.converts) content = content_from_readable(type, value);
+        if (!content) return reject(type, value);
+        if (with_length) put_count(content->size());
+        put(*content);
+        return spend(content->size() / 8);
     }
 
     bool write_enum(const Type& type, const OrderedJson& value) {
@@ -229,18 +281,31 @@ class Encoder {
         }
         const bool named = best.has_value();
         const bool optional = type.branches.size() == 2 && type.branch({.simple = "null"});
+        const auto keep_best = [&](const Type& branch) {
+            if (named || branch.kind == Kind::Null) return;
+            if (optional || mismatch_.path.size() > (best ? best->path.size() : 0))
+                best = std::move(mismatch_);
+        };
+        // A branch that fits the value as it is precedes one that would convert it.
+        if (context.converts && !optional &&
+            try_branches(type, value, {context.depth, false, false}, [](const Type&) {}))
+            return true;
+        if (try_branches(type, value, context, keep_best)) return true;
+        if (!best) return reject(type, value);
+        mismatch_ = std::move(*best);
+        return false;
+    }
+
+    bool try_branches(const Type& type, const OrderedJson& value, Context context,
+                      absl::FunctionRef<void(const Type& branch)> on_mismatch) {
         for (int round = 0; round <= trial_round(Kind::Float); ++round) {
             for (const Type* branch : type.branches) {
                 if (!spend(1)) return false;
                 if (round != (context.in_default ? 0 : trial_round(branch->kind))) continue;
                 if (write_branch(type, *branch, value, context)) return true;
-                if (named || branch->kind == Kind::Null) continue;
-                if (optional || mismatch_.path.size() > (best ? best->path.size() : 0))
-                    best = std::move(mismatch_);
+                on_mismatch(*branch);
             }
         }
-        if (!best) return reject(type, value);
-        mismatch_ = std::move(*best);
         return false;
     }
 
@@ -270,12 +335,7 @@ class Encoder {
 }  // namespace
 
 base::Result<base::Bytes> json_to_payload(const Type& root, std::string_view json) {
-    if (json.size() > kMaxRecordJsonBytes)
-        return base::exhausted(fmt::format("the record has {} bytes of JSON, and the limit is {}",
-                                           json.size(), kMaxRecordJsonBytes));
-    // A wrapped union adds a level of JSON, but none to the record.
-    const JsonOptions options{.max_depth = 2 * (kMaxRecordDepth + 1), .max_nodes = 2'000'000};
-    ASSIGN_OR_RETURN(const OrderedJson value, parse_json(json, options));
+    ASSIGN_OR_RETURN(const OrderedJson value, parse_input_record(json));
     return Encoder(json.size()).encode(root, value);
 }
 

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include "registry/formats/avro/logical.h"
+
 namespace registry::avro {
 
 Incompatibility Messages::type_mismatch(const Type& reader, const Type& writer) const {
@@ -13,6 +15,16 @@ Incompatibility Messages::type_mismatch(const Type& reader, const Type& writer) 
             .remedy = options_.reader_is_new
                           ? fmt::format("keep {}, or use a union of both types", old_type)
                           : fmt::format("keep {}, and add a field for the new type", old_type)};
+}
+
+Incompatibility Messages::logical_mismatch(const Type& reader, const Type& writer) const {
+    const std::string old_type = logical_text(old_of(reader, writer));
+    return {.rule = "LOGICAL_TYPE_CHANGED",
+            .cause = fmt::format("the type changes from {} to {}, so {} would misread or reject "
+                                 "values of {}",
+                                 old_type, logical_text(new_of(reader, writer)), options_.reader(),
+                                 options_.writer()),
+            .remedy = fmt::format("keep {}, and add a field for the new type", old_type)};
 }
 
 Incompatibility Messages::outside_union(const Type& reader, const Type& writer,

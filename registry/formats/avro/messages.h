@@ -11,6 +11,7 @@ class Messages {
     explicit Messages(const CompareOptions& options) : options_(options) {}
 
     Incompatibility type_mismatch(const Type& reader, const Type& writer) const;
+    Incompatibility logical_mismatch(const Type& reader, const Type& writer) const;
     /// `reader` is not a union, and can't read this `branch` of `writer`.
     Incompatibility outside_union(const Type& reader, const Type& writer, const Type& branch) const;
     Incompatibility missing_branch(const Type& reader, const Type& writer) const;

@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "base/utf8.h"
+#include "registry/formats/avro/logical.h"
 
 namespace registry::avro {
 namespace {
@@ -134,6 +135,7 @@ class Parser {
         type.is_error = *word == "error";
         type.properties = properties_of(json, kTypeAttributes);
         if (is_named(*kind)) return parse_named(json, type, scope);
+        type.logical = parse_logical(type);
         if (is_primitive(*kind)) return &type;
         const std::string_view key = *kind == Kind::Array ? "items" : "values";
         const OrderedJson* element = attribute(json, key);
@@ -334,6 +336,7 @@ class Parser {
         if (size == nullptr || !size->is_number_unsigned() || size->get<uint64_t>() > INT32_MAX)
             return scope.error("the fixed needs a \"size\" from 0 to 2147483647");
         type.size = size->get<size_t>();
+        type.logical = parse_logical(type);
         return base::ok();
     }
 

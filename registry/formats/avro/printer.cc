@@ -3,37 +3,15 @@
 #include <algorithm>
 #include <cmath>
 
+#include "registry/formats/avro/logical.h"
+
 namespace registry::avro {
 namespace {
-
-bool is_logical_type(const Type& type, std::string_view name) {
-    switch (type.kind) {
-        case Kind::Int:
-            return name == "date" || name == "time-millis";
-        case Kind::Long:
-            if (name == "time-micros") return true;
-            if (name.starts_with("local-")) name.remove_prefix(6);
-            return name == "timestamp-millis" || name == "timestamp-micros" ||
-                   name == "timestamp-nanos";
-        case Kind::Bytes:
-            return name == "decimal" || name == "big-decimal";
-        case Kind::String:
-            return name == "uuid";
-        case Kind::Fixed:
-            return name == "decimal" || (name == "uuid" && type.size == 16) ||
-                   (name == "duration" && type.size == 12);
-        default:
-            return false;
-    }
-}
 
 /// By key, but Confluent's registry puts a known logical type and its parameters first. `type` is
 /// null for a field's properties.
 std::vector<Property> normalized_order(std::vector<Property> properties, const Type* type) {
-    std::string_view logical;
-    for (const Property& property : properties)
-        if (property.key == "logicalType" && property.value->is_string())
-            logical = property.value->get_ref<const std::string&>();
+    const std::string_view logical = type != nullptr ? logical_name(*type) : "";
     const bool known = type != nullptr && is_logical_type(*type, logical);
     const auto sort_key = [&](const Property& p) {
         const bool parameter = p.key == "precision" || (p.key == "scale" && *p.value != 0);

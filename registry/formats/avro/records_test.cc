@@ -1,23 +1,9 @@
 #include <array>
 
-#include "absl/strings/escaping.h"
 #include "registry/formats/avro/test_schemas.h"
 
 namespace registry::avro::test {
 namespace {
-
-base::Bytes from_hex(const std::string& hex) {
-    const std::string text = absl::HexStringToBytes(hex);
-    const base::View bytes = base::as_bytes(text);
-    return {bytes.begin(), bytes.end()};
-}
-
-/// The payload in hex, or the error.
-std::string encoded(const std::string& type, const std::string& value) {
-    const auto payload = schema(type)->from_json(json(value), "");
-    return payload.ok() ? absl::BytesToHexString(std::string(base::as_text(*payload)))
-                        : base::message(payload.status());
-}
 
 const std::string kLongs = "{'type':'array','items':'long'}";
 const std::string kList = with_field("['null','R']");
@@ -115,6 +101,13 @@ TEST(AvroRecords, APlainValueTakesTheBranchThatKeepsIt) {
     EXPECT_EQ(encoded("['null',{'type':'map','values':'int'}]", "{'map':1}"), "0202066d61700200");
 }
 
+TEST(AvroRecords, AWholeNumberFitsAnIntegerUnlessABranchFitsItAsItIs) {
+    EXPECT_EQ(encoded("'int'", "1200.0"), encoded("'int'", "1200"));
+    EXPECT_EQ(encoded("'long'", "-9007199254740993.0"), encoded("'long'", "-9007199254740993"));
+    EXPECT_EQ(encoded("['null','string','int']", "12e0"), "0418");
+    EXPECT_EQ(encoded("['int','float']", "1.0"), "020000803f");
+}
+
 TEST(AvroRecords, AMissingFieldGetsItsDefault) {
     EXPECT_EQ(encoded(with_field("['null','int']", ",'default':null"), "{}"), "00");
     EXPECT_EQ(encoded(with_field("['float','int']", ",'default':1"), "{}"), "000000803f");
@@ -135,7 +128,9 @@ TEST(AvroRecords, RejectsInvalidJsonWithThePath) {
         {"['null'," + kSuit + "]", "'C'", "union: expected enum a.E (A, B), not 'C'"},
         {"{'type':'map','values':'int'}", "{'k':null}", "map.k: expected int, not null"},
         {"'long'", "9223372036854775808", "long: expected long, not 9223372036854775808"},
-        {"'float'", "1e39", "float: expected float, not 1.0E39"},
+        {"'float'", "1e39", "float: expected float, not 1e39"},
+        {"'int'", "2147483648.0", "int: expected int, not 2147483648.0"},
+        {with_field("'int'"), "{'f':1,'f':2}", "an object has the key 'f' twice; remove one"},
         {"'bytes'", "'€'", "bytes: expected bytes (a string of characters up to U+00FF), not '€'"},
         {"{'type':'fixed','name':'F','size':2}", "'a'",
          "F: expected fixed F (a string of 2 characters up to U+00FF), not 'a'"},

@@ -1,8 +1,10 @@
 #pragma once
+#include <fmt/core.h>
 #include <gmock/gmock.h>
 
 #include <algorithm>
 
+#include "absl/strings/escaping.h"
 #include "base/check.h"
 #include "registry/formats/avro/avro.h"
 
@@ -23,6 +25,25 @@ inline std::string with_field(const std::string& type, const std::string& attrib
     return record("{'name':'f','type':" + type + attributes + "}");
 }
 
+inline std::string logical(const std::string& type, const std::string& name) {
+    return "{'type':'" + type + "','logicalType':'" + name + "'}";
+}
+
+inline std::string decimal(int precision, int scale) {
+    return fmt::format("{{'type':'bytes','logicalType':'decimal','precision':{},'scale':{}}}",
+                       precision, scale);
+}
+
+/// Named F. `attributes` starts with a comma.
+inline std::string fixed(int size, const std::string& attributes) {
+    return fmt::format("{{'type':'fixed','name':'F','size':{}{}}}", size, attributes);
+}
+
+inline std::string fixed_decimal(int size, int precision, int scale) {
+    return fixed(
+        size, fmt::format(",'logicalType':'decimal','precision':{},'scale':{}", precision, scale));
+}
+
 inline base::Result<SchemaPtr> try_parse(const std::string& text,
                                          const std::vector<std::string>& references = {},
                                          Strictness strictness = Strictness::New) {
@@ -35,6 +56,19 @@ inline SchemaPtr schema(const std::string& text, const std::vector<std::string>&
     auto parsed = try_parse(text, references);
     CHECK(parsed.ok()) << parsed.status();
     return *parsed;
+}
+
+inline base::Bytes from_hex(const std::string& hex) {
+    const std::string text = absl::HexStringToBytes(hex);
+    const base::View bytes = base::as_bytes(text);
+    return {bytes.begin(), bytes.end()};
+}
+
+/// The payload in hex, or the error.
+inline std::string encoded(const std::string& type, const std::string& value) {
+    const auto payload = schema(type)->from_json(json(value), "");
+    return payload.ok() ? absl::BytesToHexString(std::string(base::as_text(*payload)))
+                        : base::message(payload.status());
 }
 
 /// Records T0 to T`last`, each with two fields of the one before, so that T`last` has 2^`last`

@@ -51,6 +51,27 @@ struct Property {
     const OrderedJson* value = nullptr;
 };
 
+enum class LogicalKind : uint8_t {
+    None,
+    Decimal,
+    BigDecimal,
+    Uuid,
+    Duration,
+    Date,
+    Time,
+    Timestamp,
+    LocalTimestamp,
+};
+
+/// A valid `logicalType`.
+struct Logical {
+    LogicalKind kind = LogicalKind::None;
+    /// The digits after the point of a decimal, or after the second of a time or timestamp.
+    int32_t scale = 0;
+    /// All digits of a decimal.
+    int32_t precision = 0;
+};
+
 struct Type;
 
 struct Field {
@@ -72,6 +93,7 @@ struct Type {
     std::optional<std::string_view> doc;
     std::vector<Name> aliases;
     std::vector<Property> properties;
+    Logical logical;
 
     std::vector<Field> fields;
     /// A record that was declared as "error".

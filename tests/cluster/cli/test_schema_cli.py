@@ -93,6 +93,13 @@ def test_a_pattern_that_cannot_run_gets_a_warning(broker: Cluster) -> None:
         assert "warning: RE2 can't run the pattern" in result.err
 
 
+def test_a_format_gets_a_warning(broker: Cluster) -> None:
+    text = '{"properties": {"at": {"type": "string", "format": "date-time"}}}'
+    for verb in ("check", "register"):
+        result = broker("schema", verb, "times-value", "-", "--type", "json", stdin=text)
+        assert 'warning: #/properties/at: "format" is not checked' in result.err
+
+
 def test_avro_keys_and_values(broker: Cluster) -> None:
     broker("topic", "create", "avro", "avro-copy", "-p", 1)
     value_id = register(broker, "avro-value", order_with())["id"]
@@ -111,6 +118,26 @@ def test_avro_keys_and_values(broker: Cluster) -> None:
     assert copy.replace("avro-copy", "avro") == original
     refused = broker("produce", "avro", "--value-schema", "latest", stdin='{"id": 3}\n{"id": "x"}\n', code=ERROR)
     assert "line 2: can't encode the value" in refused.err and "produced 1 message" in refused.out
+
+
+def test_avro_logical_types(broker: Cluster) -> None:
+    broker("topic", "create", "pay", "-p", 1)
+    broker("topic", "alter", "pay", "--set", "value.schema.validation.strict=true")
+    money = {"type": "bytes", "logicalType": "decimal", "precision": 20, "scale": 2}
+    misplaced = order_with({"name": "sum", **money})
+    assert "move it into the field's type" in broker("schema", "check", "pay-value", "-", stdin=misplaced).err
+    schema_id = register(broker, "pay-value", order_with({"name": "sum", "type": money}))["id"]
+    lines = ['{"id":1,"sum":12.50}', '{"id":2,"sum":123456789012345678.90}']
+    broker("produce", "pay", "--value-schema", "latest", stdin="\n".join(lines))
+    assert raw_values(broker, "pay")[0] == framed(schema_id, b"\2\4\4\xe2")
+    decoded = broker("consume", "pay", "-e", "--decode", "value", "-o", "json")
+    broker("produce", "pay", "--input", "json", stdin=decoded.out)
+    assert broker.consume("pay", "--decode", "value") == lines * 2
+
+    too_large = base64.b64encode(framed(schema_id, b"\2\x14" + b"\1" * 10)).decode()
+    for value, cause in ((f'"value_base64": "{too_large}"', "not a valid decimal(20,2)"),
+                         (f'"value": {{"id": 1, "id": 2}}, "value_schema_id": {schema_id}', '"id" twice')):
+        assert cause in broker("produce", "pay", "--input", "json", stdin=f"{{{value}}}", code=ERROR).err
 
 
 def test_protobuf_with_a_reference_and_json_schema(broker: Cluster) -> None:
