@@ -5,8 +5,11 @@
 #include <deque>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/ascii.h"
+#include "registry/formats/protobuf/package_names.h"
+#include "registry/formats/protobuf/record.h"
 
 namespace registry::protobuf {
 namespace {
@@ -46,6 +49,11 @@ bool is_implied(const pb::Descriptor& type) {
     const Field* field =
         type.containing_type()->FindFieldByName(absl::AsciiStrToLower(type.name()));
     return type.options().map_entry() || (field != nullptr && field->type() == Field::TYPE_GROUP);
+}
+
+/// The field or extension of `type` with the number of `field`, or null.
+const Field* counterpart(const Field& field, const pb::Descriptor& type) {
+    return find_field(type, field.number(), *type.file()->pool());
 }
 
 std::string field_path(const Field& field) {
@@ -111,26 +119,28 @@ class FileComparison {
     }
 
     void compare_messages(const pb::Descriptor& reader, const pb::Descriptor& writer) {
-        for (int i = 0; i < writer.field_count() && proceed(); ++i) {
-            const Field& written = *writer.field(i);
-            const Field* read = reader.FindFieldByNumber(written.number());
-            if (read != nullptr) compare_fields(*read, written);
-            else if (written.is_required())
-                report_required("REQUIRED_FIELD_REMOVED", written, false);
-        }
+        for (int i = 0; i < writer.field_count() && proceed(); ++i)
+            check_written_field(reader, *writer.field(i));
+        for (const Field* extension : extensions_of(writer))
+            if (proceed()) check_written_field(reader, *extension);
         for (int i = 0; i < reader.field_count() && proceed(); ++i) {
             const Field& read = *reader.field(i);
-            if (read.is_required() && writer.FindFieldByNumber(read.number()) == nullptr)
+            if (read.is_required() && counterpart(read, writer) == nullptr)
                 report_required("REQUIRED_FIELD_ADDED", read, true);
         }
-        for (int i = 0; i < reader.real_oneof_decl_count() && proceed(); ++i) {
+        for (int i = 0; i < reader.real_oneof_decl_count() && proceed(); ++i)
             check_moved_fields(*reader.oneof_decl(i), writer);
-            check_removed_fields(*reader.oneof_decl(i), writer);
-        }
+        for (int i = 0; i < writer.real_oneof_decl_count() && proceed(); ++i)
+            check_removed_fields(reader, *writer.oneof_decl(i));
         for (int i = 0; i < writer.nested_type_count() && proceed(); ++i) {
             const pb::Descriptor& type = *writer.nested_type(i);
             if (!is_implied(type)) pair_messages(reader.FindNestedTypeByName(type.name()), type);
         }
+    }
+
+    void check_written_field(const pb::Descriptor& reader, const Field& written) {
+        if (const Field* read = counterpart(written, reader)) compare_fields(*read, written);
+        else if (written.is_required()) report_required("REQUIRED_FIELD_REMOVED", written, false);
     }
 
     void compare_fields(const Field& reader, const Field& writer) {
@@ -175,34 +185,38 @@ class FileComparison {
 
     /// A reader keeps only one field of a oneof, so the writer must not be able to set two.
     void check_moved_fields(const pb::OneofDescriptor& oneof, const pb::Descriptor& writer) {
-        const Field* moved = nullptr;
-        const Field* existing = nullptr;
+        // One field for each oneof of the writer, and each that the writer has outside them.
+        std::vector<const Field*> independent;
+        std::set<const pb::OneofDescriptor*> origins;
         for (int i = 0; i < oneof.field_count() && proceed(); ++i) {
-            const Field& field = *oneof.field(i);
-            const Field* written = writer.FindFieldByNumber(field.number());
+            const Field* written = counterpart(*oneof.field(i), writer);
             if (written == nullptr) continue;
-            if (written->real_containing_oneof() != nullptr) existing = &field;
-            else if (moved == nullptr) moved = &field;
-            else return report_oneof("MULTIPLE_FIELDS_MOVED_TO_ONEOF", field, *moved);
+            const pb::OneofDescriptor* origin = written->real_containing_oneof();
+            if (origin == nullptr || origins.insert(origin).second)
+                independent.push_back(oneof.field(i));
         }
-        if (moved != nullptr && existing != nullptr)
-            report_oneof("FIELD_MOVED_TO_EXISTING_ONEOF", *moved, *existing);
+        if (independent.size() < 2) return;
+        report_oneof(independent.size() - origins.size() > 1 ? "MULTIPLE_FIELDS_MOVED_TO_ONEOF"
+                                                             : "FIELD_MOVED_TO_EXISTING_ONEOF",
+                     *independent[1], *independent[0]);
     }
 
-    void check_removed_fields(const pb::OneofDescriptor& oneof, const pb::Descriptor& writer) {
-        const pb::OneofDescriptor* written = writer.FindOneofByName(oneof.name());
-        if (written == nullptr || written->field(0)->real_containing_oneof() == nullptr) return;
-        for (int i = 0; i < written->field_count() && proceed(); ++i) {
-            const Field& field = *written->field(i);
-            const Field* read = oneof.containing_type()->FindFieldByNumber(field.number());
-            if (read != nullptr && read->containing_oneof() == &oneof) continue;
-            report("ONEOF_FIELD_REMOVED", field_path(field),
+    /// A reader would take a removed field for no choice at all. Only a whole oneof may be removed.
+    void check_removed_fields(const pb::Descriptor& reader, const pb::OneofDescriptor& oneof) {
+        std::vector<const Field*> removed;
+        for (int i = 0; i < oneof.field_count() && budget_.spend(); ++i)
+            if (counterpart(*oneof.field(i), reader) == nullptr) removed.push_back(oneof.field(i));
+        const pb::OneofDescriptor* kept = reader.FindOneofByName(oneof.name());
+        if (std::ssize(removed) == oneof.field_count() &&
+            (kept == nullptr || kept->field(0)->real_containing_oneof() == nullptr))
+            return;
+        for (const Field* field : removed)
+            report("ONEOF_FIELD_REMOVED", field_path(*field),
                    fmt::format("the oneof {} has field {} in {}, but not in {}", oneof.name(),
-                               field.number(), options_.writer(), options_.reader()),
+                               field->number(), options_.writer(), options_.reader()),
                    options_.reader_is_new
                        ? "keep it there, and mark it as deprecated"
                        : "put it outside the oneof, or use BACKWARD compatibility");
-        }
     }
 
     void report_oneof(std::string_view rule, const Field& field, const Field& other) {
@@ -210,8 +224,8 @@ class FileComparison {
                fmt::format("{} can set both this field and {}, but {} has them in the oneof {}",
                            options_.writer(), other.name(), options_.reader(),
                            field.containing_oneof()->name()),
-               options_.reader_is_new ? "leave it outside the oneof, or use a new number inside it"
-                                      : "keep it in the oneof");
+               options_.reader_is_new ? "leave them apart, or use a new number inside the oneof"
+                                      : "keep them in one oneof");
     }
 
     void report_required(std::string_view rule, const Field& field, bool in_reader) {
@@ -231,10 +245,11 @@ class FileComparison {
                std::move(remedy));
     }
 
-    void report(std::string_view rule, std::string path, std::string cause, std::string remedy) {
+    void report(std::string_view rule, std::string path, std::string_view cause,
+                std::string remedy) {
         if (found_.size() < kMaxIncompatibilities)
             found_.push_back(
-                {std::string(rule), std::move(path), std::move(cause), std::move(remedy)});
+                {std::string(rule), std::move(path), unescape_packages(cause), std::move(remedy)});
     }
 
     bool proceed() { return found_.size() < kMaxIncompatibilities && budget_.spend(); }

@@ -4,8 +4,8 @@
 
 namespace registry::protobuf {
 
-/// Pairs messages by name and fields by number. Imported messages are compared where a field has
-/// their type. Enums, extensions, services and options don't count.
+/// Pairs messages by name, and fields and extensions by number. Imported messages are compared
+/// where a field has their type. Enums, services and options don't count.
 base::Result<Incompatibilities> compare_files(const pb::FileDescriptor& reader,
                                               const pb::FileDescriptor& writer,
                                               const CompareOptions& options, Budget& budget);

@@ -111,19 +111,40 @@ TEST(ProtobufCompatibility, RequiredFieldsAndGroups) {
 
 TEST(ProtobufCompatibility, Oneofs) {
     const std::string pair = "oneof o { bool a = 1; bool b = 2; }";
-    expect_changes(proto3_fields, {
-                                      {"", pair, "", ""},
-                                      {"oneof o { bool a = 1; }", pair, "", "ONEOF_FIELD_REMOVED"},
-                                      {"bool a = 1;", pair, "", ""},
-                                      {"optional bool a = 1;", pair, "", ""},
-                                      {"bool a = 1; optional bool b = 2;", pair,
-                                       "MULTIPLE_FIELDS_MOVED_TO_ONEOF", ""},
-                                      {"bool a = 1; oneof o { bool b = 2; }", pair,
-                                       "FIELD_MOVED_TO_EXISTING_ONEOF", "ONEOF_FIELD_REMOVED"},
-                                      {"oneof renamed { bool a = 1; bool b = 2; }", pair, "", ""},
-                                      {"oneof p { string a = 1; }", pair,
-                                       "FIELD_SCALAR_KIND_CHANGED", "FIELD_SCALAR_KIND_CHANGED"},
-                                  });
+    expect_changes(
+        proto3_fields,
+        {
+            {"", pair, "", ""},
+            {"oneof o { bool a = 1; }", pair, "", "ONEOF_FIELD_REMOVED"},
+            {"bool a = 1;", pair, "", "ONEOF_FIELD_REMOVED"},
+            {"optional bool a = 1;", pair, "", "ONEOF_FIELD_REMOVED"},
+            {"bool a = 1; optional bool b = 2;", pair, "MULTIPLE_FIELDS_MOVED_TO_ONEOF", ""},
+            {"bool a = 1; oneof o { bool b = 2; }", pair, "FIELD_MOVED_TO_EXISTING_ONEOF", ""},
+            {"oneof o { bool a = 1; } oneof p { bool b = 2; }", pair,
+             "FIELD_MOVED_TO_EXISTING_ONEOF", ""},
+            {"oneof p { bool a = 1; } oneof q { bool b = 2; }", pair,
+             "FIELD_MOVED_TO_EXISTING_ONEOF", ""},
+            {"oneof renamed { bool a = 1; }", pair, "", "ONEOF_FIELD_REMOVED"},
+            {"bool b = 2; oneof o { bool c = 3; }", "oneof o { bool a = 1; }",
+             "ONEOF_FIELD_REMOVED", "ONEOF_FIELD_REMOVED"},
+            {"oneof renamed { bool a = 1; bool b = 2; }", pair, "", ""},
+            {"oneof p { string a = 1; }", pair, "FIELD_SCALAR_KIND_CHANGED",
+             "FIELD_SCALAR_KIND_CHANGED ONEOF_FIELD_REMOVED"},
+        });
+}
+
+TEST(ProtobufCompatibility, AnExtensionIsAField) {
+    const auto extended = [](const std::string& type) {
+        return "message A { extensions 1; } extend A { optional " + type + " a = 1; }";
+    };
+    const char* const changed = "FIELD_SCALAR_KIND_CHANGED";
+    expect_changes(proto2,
+                   {
+                       {"message A { extensions 1; }", extended("bool"), "", ""},
+                       {"message A { optional bool a = 1; }", extended("bool"), "", ""},
+                       {"message A { optional float a = 1; }", extended("bool"), changed, changed},
+                       {extended("float"), extended("bool"), changed, changed},
+                   });
 }
 
 TEST(ProtobufCompatibility, ComparesTheImportedMessagesThatFieldsUse) {

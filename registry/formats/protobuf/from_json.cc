@@ -12,6 +12,7 @@
 
 #include "absl/strings/strip.h"
 #include "registry/formats/protobuf/builtins.h"
+#include "registry/formats/protobuf/json_input.h"
 #include "registry/formats/protobuf/record.h"
 #include "registry/formats/protobuf/record_json.h"
 #include "registry/formats/schema.h"
@@ -20,6 +21,8 @@ namespace registry::protobuf {
 namespace {
 
 constexpr std::string_view kTypeUrlPrefix = "type.googleapis.com";
+/// No schema can declare this number.
+constexpr int kUnknownFieldsNumber = pb::FieldDescriptor::kFirstReservedNumber;
 
 // libprotobuf's JSON parser limits the nesting to 100 levels.
 #if GOOGLE_PROTOBUF_VERSION >= 4022000
@@ -65,8 +68,8 @@ std::string type_url(std::string_view full_name) {
 }
 
 /// Describes types so that libprotobuf's converter accepts what message_to_json() prints: an
-/// extension as a field, a group as a message, and an unknown type as `{bytes value = 1}`.
-/// restore_encoding() undoes the last two.
+/// extension as a field, a group as a message, an unknown type as `{bytes value = 1}`, and
+/// unknown fields as one of bytes. restore_encoding() undoes the last three.
 class ConvertibleTypes : public pb::util::TypeResolver {
   public:
     explicit ConvertibleTypes(const pb::DescriptorPool& pool)
@@ -82,9 +85,10 @@ class ConvertibleTypes : public pb::util::TypeResolver {
             return {};
         }
         LibraryStatus status = declared_->ResolveMessageType(type_url(known->full_name()), type);
-        std::vector<const pb::FieldDescriptor*> extensions;
-        known->file()->pool()->FindAllExtensions(known, &extensions);
-        for (const pb::FieldDescriptor* extension : extensions) add_extension(*type, *extension);
+        for (const pb::FieldDescriptor* extension : extensions_of(*known))
+            add_extension(*type, *extension);
+        if (!is_well_known(*known) && !known->options().map_entry())
+            add_field(*type, kUnknownFieldsKey, kUnknownFieldsNumber, pb::Field::TYPE_BYTES);
         for (pb::Field& field : *type->mutable_fields())
             if (field.kind() == pb::Field::TYPE_GROUP) field.set_kind(pb::Field::TYPE_MESSAGE);
         return status;
@@ -110,9 +114,8 @@ class ConvertibleTypes : public pb::util::TypeResolver {
     }
 
     static void add_extension(pb::Type& type, const pb::FieldDescriptor& extension) {
-        pb::Field& field =
-            add_field(type, "[" + std::string(extension.full_name()) + "]", extension.number(),
-                      static_cast<pb::Field::Kind>(extension.type()));
+        pb::Field& field = add_field(type, extension_key(extension), extension.number(),
+                                     static_cast<pb::Field::Kind>(extension.type()));
         if (extension.is_repeated()) field.set_cardinality(pb::Field::CARDINALITY_REPEATED);
         if (extension.message_type() != nullptr)
             field.set_type_url(type_url(extension.message_type()->full_name()));
@@ -147,7 +150,9 @@ base::Bytes restore_encoding(const pb::Descriptor* type, base::View message,
                                                        fields.bytes(), pool);
             put_value(out, *field, {.bytes = inner});
         } else {
-            const base::View encoded = message.last(left).first(left - fields.remaining());
+            const base::View encoded = fields.number() == kUnknownFieldsNumber
+                                           ? fields.bytes()
+                                           : message.last(left).first(left - fields.remaining());
             out.insert(out.end(), encoded.begin(), encoded.end());
         }
     }
@@ -161,7 +166,7 @@ base::Result<base::Bytes> convert_json(const pb::Descriptor& type, std::string_v
     const LibraryStatus status = json_to_binary(types, type_url(type.full_name()), json, message);
     if (status.ok()) return restore_encoding(&type, base::as_bytes(message), pool);
     // The error starts with a path that may be empty, and may go on with lines of the input.
-    const std::string error(status.message());
+    const std::string error = unescape_packages(std::string(status.message()));
     std::string cause =
         excerpt(std::string(absl::StripPrefix(error.substr(0, error.find('\n')), ": ")));
     if (!types.unknown_url().empty())
@@ -169,7 +174,7 @@ base::Result<base::Bytes> convert_json(const pb::Descriptor& type, std::string_v
             R"(. The schema does not define {}, so an Any of that type can have only "@type" and )"
             R"(its encoding in base64 as "value")",
             excerpt(types.unknown_url()));
-    return base::invalid(fmt::format("the JSON is not a valid {}: {}", type.full_name(), cause));
+    return base::invalid(fmt::format("the JSON is not a valid {}: {}", real_name(type), cause));
 }
 
 /// The converter keeps the order of the keys, writes zeros and packs nothing. Equal keys must have
@@ -183,8 +188,9 @@ base::Result<std::string> encode_as_serializers_do(const pb::Descriptor& type,
     input.SetRecursionLimit(kMaxRecordDepth - 1);
     if (!message->ParsePartialFromCodedStream(&input))
         return base::invalid(
-            fmt::format("the JSON can't be encoded as {}: it exceeds {} levels of nesting",
-                        type.full_name(), kMaxRecordDepth));
+            fmt::format("the JSON can't be encoded as {}: it exceeds {} levels of nesting, or its "
+                        "\"{}\" are malformed",
+                        real_name(type), kMaxRecordDepth, kUnknownFieldsKey));
     std::string encoded;
     {
         pb::io::StringOutputStream stream(&encoded);
@@ -198,11 +204,9 @@ base::Result<std::string> encode_as_serializers_do(const pb::Descriptor& type,
 }  // namespace
 
 base::Result<std::string> message_from_json(const pb::Descriptor& type, std::string_view json) {
-    if (json.size() > kMaxRecordJsonBytes)
-        return base::exhausted(
-            fmt::format("the JSON text exceeds the limit of {} bytes", kMaxRecordJsonBytes));
     RETURN_IF_ERROR(check_well_known_types(*type.file()->pool()));
-    ASSIGN_OR_RETURN(const base::Bytes converted, convert_json(type, json));
+    ASSIGN_OR_RETURN(const std::string checked, checked_json_input(type, json));
+    ASSIGN_OR_RETURN(const base::Bytes converted, convert_json(type, checked));
     return encode_as_serializers_do(type, converted);
 }
 

@@ -10,6 +10,7 @@
 #include "registry/formats/protobuf/builtins.h"
 #include "registry/formats/protobuf/error_collectors.h"
 #include "registry/formats/protobuf/options.h"
+#include "registry/formats/protobuf/package_names.h"
 #include "registry/formats/protobuf/parser.h"
 #include "registry/formats/protobuf/printer.h"
 
@@ -105,7 +106,7 @@ base::Result<const pb::FileDescriptor*> add_file(pb::DescriptorPool& pool, const
     if (reduced.syntax() == "proto3") rename_similar_fields(*reduced.mutable_message_type());
     FirstLinkError error;
     const pb::FileDescriptor* file = pool.BuildFileCollectingErrors(reduced, &error);
-    if (file == nullptr) return base::invalid(error.text);
+    if (file == nullptr) return base::invalid(unescape_packages(error.text));
     return file;
 }
 

@@ -10,6 +10,7 @@
 #include "registry/formats/protobuf/error_collectors.h"
 #include "registry/formats/protobuf/option_fields.h"
 #include "registry/formats/protobuf/options.h"
+#include "registry/formats/protobuf/package_names.h"
 #include "registry/formats/protobuf/printer.h"
 
 namespace registry::protobuf {
@@ -42,7 +43,7 @@ class TextUntilError : public pb::io::CopyingInputStream, public SyntaxErrorColl
     base::Status status_;
 };
 
-base::Result<pb::FileDescriptorProto> parse_text(std::string_view text, const Limits& limits) {
+base::Result<pb::FileDescriptorProto> parse_as_protoc(std::string_view text, const Limits& limits) {
     constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
     if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
     RETURN_IF_ERROR(check_tokens(text, limits));
@@ -56,6 +57,14 @@ base::Result<pb::FileDescriptorProto> parse_text(std::string_view text, const Li
     RETURN_IF_ERROR(source.status());
     if (!parsed) return base::invalid("the text is not a Protobuf schema");
     return file;
+}
+
+base::Result<pb::FileDescriptorProto> parse_text(std::string_view text, const Limits& limits) {
+    auto file = parse_as_protoc(text, limits);
+    if (file.ok()) return file;
+    const std::string escaped = escape_packages(text);
+    if (escaped == text) return file;
+    return parse_as_protoc(escaped, limits);
 }
 
 base::Result<pb::FileDescriptorProto> parse_descriptor(const std::string& bytes,

@@ -9,6 +9,7 @@ namespace registry::protobuf {
 /// Parses a .proto text, or a FileDescriptorProto in base64, which is first printed as text. In the
 /// result, type names are as written and options are uninterpreted, except for `map_entry` of the
 /// messages that stand for `map<K, V>`. It has passed check_declarations(), paid by `budget`.
+/// Packages are escaped where protoc would refuse them (package_names.h).
 /// A descriptor has only the numbers of its options, so it keeps those that are built in or defined
 /// in `definitions`.
 base::Result<pb::FileDescriptorProto> parse_file(std::string_view text, const Limits& limits,

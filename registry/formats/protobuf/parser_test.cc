@@ -84,6 +84,56 @@ TEST(ProtobufParsing, AcceptsWhatConfluentAcceptsAndProtocDoesNot) {
               R"({"op":false,"__op":true})");
 }
 
+const std::string kEnvelope = R"(syntax = "proto2";
+package shop-db.2024.orders;
+
+message Envelope {
+  optional .shop-db.2024.orders.Value after = 1;
+  optional double rate = 2 [default = -1.5];
+  optional string source = 3 [default = "shop-db.2024"];
+}
+message Value {
+  required int32 id = 1;
+}
+)";
+
+SchemaPtr stored(const std::string& text, const References& references = {}) {
+    return parse_protobuf({text, references, Strictness::Stored}, {}).value();
+}
+
+TEST(ProtobufPackages, OnlyNewSchemasNeedValidOnes) {
+    EXPECT_THAT(base::message(try_parse(proto3("package /* it's */ shop-db;")).status()),
+                HasSubstr("the package part \"shop-db\" is invalid"));
+    EXPECT_FALSE(parse_protobuf({kEnvelope, {}, Strictness::New, {"shop-db"}}, {}).ok());
+    const Names names = stored(kEnvelope)->invalid_names();
+    EXPECT_EQ(names, Names({"2024", "shop-db"}));
+    EXPECT_EQ(parse_protobuf({kEnvelope, {}, Strictness::New, names}, {}).status(), base::ok());
+    EXPECT_EQ(try_parse(proto3("import 'e.proto'; message A { shop-db.2024.orders.Value v = 1; }"),
+                        {{"e.proto", kEnvelope}})
+                  .status(),
+              base::ok());
+}
+
+TEST(ProtobufPackages, AnInvalidOneKeepsItsName) {
+    const SchemaPtr schema = stored(kEnvelope);
+    EXPECT_EQ(schema->canonical_text(), kEnvelope);
+    EXPECT_EQ(schema->normalized_text(), kEnvelope);
+    EXPECT_EQ(stored(schema->serialized_text())->canonical_text(), kEnvelope);
+    std::string descriptor_bytes;
+    ASSERT_TRUE(absl::Base64Unescape(schema->serialized_text(), &descriptor_bytes));
+    EXPECT_THAT(descriptor_bytes, HasSubstr(".shop-db.2024.orders.Value"));
+
+    const std::string name = "shop-db.2024.orders.Value";
+    const base::Bytes payload = schema->from_json(R"({"id":1})", name).value();
+    EXPECT_EQ(schema->record_name(payload).value(), name);
+    EXPECT_EQ(schema->to_json(payload).value(), R"({"id":1})");
+    EXPECT_EQ(base::message(schema->validate(base::View(payload).first(2))),
+              name + ".id: the required field is missing");
+    Budget budget;
+    EXPECT_EQ(parsed("package p;")->incompatibilities(*schema, {}, budget).value().at(0).cause,
+              R"(the package was "shop-db.2024.orders" and is now "p")");
+}
+
 TEST(ProtobufParsing, IgnoresAByteOrderMark) {
     EXPECT_EQ(parsed("\xEF\xBB\xBFmessage A {}")->canonical_text(), "\nmessage A {}\n");
 }

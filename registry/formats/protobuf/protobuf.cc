@@ -10,6 +10,7 @@
 #include "registry/formats/protobuf/normalize.h"
 #include "registry/formats/protobuf/option_fields.h"
 #include "registry/formats/protobuf/options.h"
+#include "registry/formats/protobuf/package_names.h"
 #include "registry/formats/protobuf/printer.h"
 #include "registry/formats/protobuf/record.h"
 #include "registry/formats/protobuf/record_json.h"
@@ -50,6 +51,17 @@ bool has_message_after_map_entry(const pb::Descriptor& type) {
     return false;
 }
 
+base::Status check_package(const pb::FileDescriptor& file, const SchemaSource& source) {
+    for (const std::string& part : invalid_package_parts(file))
+        if (source.strictness == Strictness::New && !source.accepted_names.contains(part))
+            return base::invalid(fmt::format(
+                "the package part \"{}\" is invalid, and protoc would refuse it; use only A-Z, "
+                "a-z, 0-9 and _, and don't start with a digit. With Debezium, set "
+                "schema.name.adjustment.mode=avro",
+                part));
+    return base::ok();
+}
+
 /// libprotobuf logs what it dislikes in its input, so its calls are made under a LogSilencer.
 class ProtobufSchema final : public Schema {
   public:
@@ -57,13 +69,16 @@ class ProtobufSchema final : public Schema {
         : linked_(std::move(linked)), validator_(*linked_.file) {}
 
     SchemaType type() const override { return SchemaType::Protobuf; }
-    std::string canonical_text() const override { return linked_.canonical_text; }
+    std::string canonical_text() const override {
+        return unescape_packages(linked_.canonical_text);
+    }
 
     std::string normalized_text() const override {
         const LogSilencer silencer;
         const auto normalized = normalize(linked_);
-        if (!normalized.ok()) return linked_.canonical_text;
-        return print_file(*normalized, KeyOrder::Sorted).value_or(linked_.canonical_text);
+        if (!normalized.ok()) return canonical_text();
+        return unescape_packages(
+            print_file(*normalized, KeyOrder::Sorted).value_or(linked_.canonical_text));
     }
 
     std::string serialized_text() const override {
@@ -72,10 +87,12 @@ class ProtobufSchema final : public Schema {
         interpret_options(file, *linked_.pool);
         // A client would fail on those that it can't resolve.
         drop_written_options(file);
+        unescape_packages(file);
         return absl::Base64Escape(file.SerializeAsString());
     }
 
     bool is_descriptor() const override { return linked_.from_descriptor; }
+    Names invalid_names() const override { return invalid_package_parts(file()); }
 
     bool normalizing_changes_indexes() const override {
         for (int i = 0; i < file().message_type_count(); ++i)
@@ -102,7 +119,7 @@ class ProtobufSchema final : public Schema {
 
     base::Result<std::string> record_name(base::View payload) const override {
         ASSIGN_OR_RETURN(const pb::Descriptor* message, take_message_indexes(file(), payload));
-        return std::string(message->full_name());
+        return real_name(*message);
     }
 
     base::Result<std::string> to_json(base::View payload) const override {
@@ -114,7 +131,7 @@ class ProtobufSchema final : public Schema {
     base::Result<base::Bytes> from_json(std::string_view json,
                                         std::string_view name) const override {
         const LogSilencer silencer;
-        ASSIGN_OR_RETURN(const pb::Descriptor* message, find_message(name));
+        ASSIGN_OR_RETURN(const pb::Descriptor* message, find_message(escape_full_name(name)));
         ASSIGN_OR_RETURN(const std::string encoded, message_from_json(*message, json));
         const base::View bytes = base::as_bytes(encoded);
         RETURN_IF_ERROR(validator_.validate(*message, bytes));
@@ -144,8 +161,9 @@ class ProtobufSchema final : public Schema {
         std::string names(file().message_type(0)->full_name());
         for (int i = 1; i < file().message_type_count(); ++i)
             names += ", " + std::string(file().message_type(i)->full_name());
-        return base::invalid(
-            fmt::format("the schema has no message {}; it has {}", excerpt(name), excerpt(names)));
+        return base::invalid(fmt::format("the schema has no message {}; it has {}",
+                                         excerpt(unescape_packages(name)),
+                                         excerpt(unescape_packages(names))));
     }
 
     const pb::FileDescriptor& file() const { return *linked_.file; }
@@ -160,6 +178,7 @@ class ProtobufSchema final : public Schema {
 base::Result<SchemaPtr> parse_protobuf(const SchemaSource& source, const Limits& limits) {
     const protobuf::LogSilencer silencer;
     ASSIGN_OR_RETURN(protobuf::LinkedFile linked, protobuf::link_schema(source, limits));
+    RETURN_IF_ERROR(protobuf::check_package(*linked.file, source));
     return std::make_shared<const protobuf::ProtobufSchema>(std::move(linked));
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/varint.h"
+#include "registry/formats/protobuf/package_names.h"
 #include "registry/formats/schema.h"
 
 namespace registry::protobuf {
@@ -29,7 +30,7 @@ uint64_t load_little_endian(base::View bytes) {
 }
 
 base::Status field_error(const pb::FieldDescriptor& field, std::string_view cause) {
-    return base::invalid(fmt::format("{}: {}", field.full_name(), cause));
+    return base::invalid(fmt::format("{}: {}", real_name(field), cause));
 }
 
 }  // namespace
@@ -48,7 +49,7 @@ base::Result<const pb::Descriptor*> take_message_indexes(const pb::FileDescripto
         if (!index || *index < 0) return malformed();
         if (*index >= (type == nullptr ? file.message_type_count() : type->nested_type_count()))
             return base::invalid(fmt::format("{} has no message with the index {}",
-                                             type == nullptr ? "the schema" : type->full_name(),
+                                             type == nullptr ? "the schema" : real_name(*type),
                                              *index));
         type = type == nullptr ? file.message_type(*index) : type->nested_type(*index);
         if (type->options().map_entry())
@@ -56,7 +57,7 @@ base::Result<const pb::Descriptor*> take_message_indexes(const pb::FileDescripto
                 "the message indexes select {}, the entry of a map, so the serializer numbers "
                 "nested messages in another way than the registered text; let it register its own "
                 "schema, or declare the maps after the nested messages",
-                type->full_name()));
+                real_name(*type)));
     }
     return type;
 }
@@ -110,6 +111,12 @@ const pb::FieldDescriptor* find_field(const pb::Descriptor& type, int number,
     return pool.FindExtensionByNumber(&type, number);
 }
 
+std::vector<const pb::FieldDescriptor*> extensions_of(const pb::Descriptor& type) {
+    std::vector<const pb::FieldDescriptor*> extensions;
+    type.file()->pool()->FindAllExtensions(&type, &extensions);
+    return extensions;
+}
+
 const pb::Descriptor* find_type_by_url(const pb::DescriptorPool& pool, std::string_view url) {
     return pool.FindMessageTypeByName(std::string(url.substr(url.rfind('/') + 1)));
 }
@@ -117,12 +124,12 @@ const pb::Descriptor* find_type_by_url(const pb::DescriptorPool& pool, std::stri
 bool KnownFields::next() {
     for (size_t left = reader_.remaining(); reader_.next(); left = reader_.remaining()) {
         field_ = find_field(type_, static_cast<int>(reader_.number()), pool_);
-        if (field_ != nullptr)
-            return read_value(message_.last(left).first(left - reader_.remaining()));
+        const base::View encoded = message_.last(left).first(left - reader_.remaining());
+        if (field_ != nullptr) return read_value(encoded);
+        if (unknown_ != nullptr) *unknown_ += base::as_text(encoded);
     }
     if (!reader_.ok())
-        status_ = base::invalid(std::string(type_.full_name()) +
-                                ": the message is malformed or cut short");
+        status_ = base::invalid(real_name(type_) + ": the message is malformed or cut short");
     return false;
 }
 
@@ -148,7 +155,7 @@ bool KnownFields::read_value(base::View encoded) {
 base::Status FieldValues::read(const pb::Descriptor& type, std::span<const WireValue> parts) {
     std::map<const pb::OneofDescriptor*, int> chosen;
     for (const WireValue& part : parts) {
-        KnownFields fields(type, part.bytes, pool_);
+        KnownFields fields(type, part.bytes, pool_, &unknown_);
         while (fields.next()) {
             const pb::FieldDescriptor& field = fields.field();
             if (field.containing_oneof() != nullptr) {

@@ -36,14 +36,18 @@ std::string integer_text(const pb::FieldDescriptor& field, uint64_t number);
 /// A field of `type`, one of its extensions in `pool`, or null.
 const pb::FieldDescriptor* find_field(const pb::Descriptor& type, int number,
                                       const pb::DescriptorPool& pool);
+/// Those in the pool of `type`.
+std::vector<const pb::FieldDescriptor*> extensions_of(const pb::Descriptor& type);
 /// The type that the URL of an `Any` names, or null.
 const pb::Descriptor* find_type_by_url(const pb::DescriptorPool& pool, std::string_view url);
 
 /// Iterates over the occurrences of known fields and extensions in a message.
 class KnownFields {
   public:
-    KnownFields(const pb::Descriptor& type, base::View message, const pb::DescriptorPool& pool)
-        : type_(type), pool_(pool), message_(message), reader_(message) {}
+    /// The encoding of the other fields is appended to `unknown`, if that is given.
+    KnownFields(const pb::Descriptor& type, base::View message, const pb::DescriptorPool& pool,
+                std::string* unknown = nullptr)
+        : type_(type), pool_(pool), message_(message), reader_(message), unknown_(unknown) {}
 
     /// False at the end, and at the first error.
     bool next();
@@ -59,6 +63,7 @@ class KnownFields {
     const pb::DescriptorPool& pool_;
     base::View message_;
     base::FieldReader reader_;
+    std::string* unknown_;
     const pb::FieldDescriptor* field_ = nullptr;
     WireValue value_;
     base::Status status_;
@@ -83,10 +88,13 @@ class FieldValues {
         return all(number).empty() ? WireValue{} : all(number).back();
     }
     const std::map<int, Occurrences>& by_number() const { return fields_; }
+    /// The encoding of the fields that the type lacks.
+    const std::string& unknown() const { return unknown_; }
 
   private:
     const pb::DescriptorPool& pool_;
     std::map<int, Occurrences> fields_;
+    std::string unknown_;
 };
 
 /// Takes the next of `field`'s packed numbers. False if it is cut short.

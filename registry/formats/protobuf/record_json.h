@@ -5,12 +5,21 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "registry/formats/protobuf/library.h"
+#include "registry/formats/protobuf/package_names.h"
 
 /// Protobuf's standard mapping to JSON. The type of an `Any` is looked up in the pool of `type`.
 namespace registry::protobuf {
 
-/// `message` must be valid. Fields without presence appear even if they are zero or empty, and
-/// unknown fields don't appear. libprotobuf's converter can't be used here: it has no bound on its
+/// Has the encoding of a message's unknown fields, in base64. The standard mapping drops them, and
+/// so does this one in map entries and well-known types, which can't gain fields.
+inline constexpr const char* kUnknownFieldsKey = "[unknown fields]";
+
+inline std::string extension_key(const pb::FieldDescriptor& extension) {
+    return "[" + real_name(extension) + "]";
+}
+
+/// `message` must be valid. Fields without presence appear even if they are zero or empty.
+/// libprotobuf's converter can't be used here: it has no bound on its
 /// output or on the nesting of `Any`, and misreads groups and fields that occur twice.
 base::Result<std::string> message_to_json(const pb::Descriptor& type, base::View message);
 

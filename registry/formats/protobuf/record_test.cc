@@ -110,7 +110,7 @@ TEST(ProtobufRecords, EqualRecordsHaveTheBytesThatSerializersWrite) {
 
 TEST(ProtobufRecords, DecodesUnusualEncodings) {
     const std::vector<Encoding> encodings = {
-        {"int32", "08 01 08 02 1a 01 00", "2"},
+        {"int32", "08 01 08 02", "2"},
         {"repeated int32", "0a 02 0102 08 03 0a 00", "[1,2,3]"},
         {"repeated fixed32", "0a 08 01000000 02000000", "[1,2]"},
         {"B", "0a 02 0801 0a 02 1002", R"({"n":1,"m":2})"},
@@ -171,6 +171,16 @@ TEST(ProtobufRecords, EncodesAnAnyOfAnUnknownTypeFromBase64) {
                 HasSubstr("The schema does not define /X, so an Any of that type can have only"));
 }
 
+TEST(ProtobufRecords, ShowsUnknownFieldsAndEncodesThemAgain) {
+    const SchemaPtr schema = with_fields("B b = 1;");
+    const base::Bytes payload = from_hex("00 0a04 0801 3807 1a0161 2001");
+    const std::string json =
+        R"({"b":{"n":1,"m":0,"[unknown fields]":"OAc="},"[unknown fields]":"GgFhIAE="})";
+    EXPECT_EQ(decoded(schema, payload), json);
+    EXPECT_EQ(schema->from_json(json, "").value_or(base::Bytes()), payload);
+    EXPECT_THAT(round_trip(schema, R"({"[unknown fields]":"Gg=="})"), HasSubstr("are malformed"));
+}
+
 TEST(ProtobufRecords, AMapEntryIsNoRecord) {
     const SchemaPtr schema = parsed(proto3("message A { map<bool, A> m = 1; message B {} }"));
     // A serializer that counts the entry type means B.
@@ -216,6 +226,46 @@ TEST(ProtobufRecords, RejectsJsonThatDoesNotFit) {
                 testing::AllOf(HasSubstr("the JSON is not a valid A: "), HasSubstr("b.n")));
     EXPECT_THAT(round_trip(parsed("package google.protobuf; message Any {}"), "{}"),
                 HasSubstr("defines its own google.protobuf.Any"));
+}
+
+const std::string kInputFields =
+    "string s = 1; repeated int32 r = 2; repeated B b = 3; map<string, int32> m = 4; "
+    "int64 long_n = 5; google.protobuf.Int64Value w = 6; google.protobuf.Any any = 7; "
+    "repeated google.protobuf.Value v = 8; map<string, google.protobuf.Value> o = 9; double d = "
+    "10;";
+
+TEST(ProtobufRecords, RejectsInputThatWouldBeAltered) {
+    const SchemaPtr schema = with_fields(kInputFields);
+    const std::pair<const char*, const char*> cases[] = {
+        {R"({"s":"C:\data\old"})", "invalid JSON"},
+        {R"({s:'a'})", "invalid JSON"},
+        {R"({"r":[1,]})", "invalid JSON"},
+        {R"({"r":[1,null,3]})", "A: r[1]: a list or map can't hold null"},
+        {R"({"r":[[1,2],[3]]})", "A: r[0]: expected one value, not a list"},
+        {R"({"b":[[{}]]})", "b[0]: expected one value"},
+        {R"({"b":[{"n":[1]}]})", "b[0].n: expected one value"},
+        {R"({"m":{"k":null}})", "m.k: a list or map can't hold null"},
+        {R"({"r":[1],"r":[2]})", R"(has the key "r" twice)"},
+        {R"({"long_n":1,"longN":2})", "longN: the field is given under both names"},
+        {R"({"longN":1.0000000000000000001})", "longN: expected int64, not 1.0000000000000000001"},
+        {R"({"w":9007199254740992.5})", "w: expected int64"},
+        {R"({"any":{"@type":"/A","r":[null]}})", "any.r[0]: a list or map can't hold null"},
+    };
+    for (const auto& [json, message] : cases)
+        EXPECT_THAT(round_trip(schema, json), HasSubstr(message));
+}
+
+TEST(ProtobufRecords, AcceptsEveryFormThatKeepsTheValue) {
+    const SchemaPtr schema = with_fields(kInputFields);
+    const std::pair<const char*, const char*> cases[] = {
+        {R"({"r":1,"m":null,"s":null})", R"("r":[1])"},
+        {R"({"r":["1",2.0,3e2]})", R"("r":[1,2,300])"},
+        {R"({"longN":9007199254740993.0})", R"("longN":"9007199254740993")"},
+        {R"({"d":1.5E-7})", R"("d":1.5E-7)"},
+        {R"({"v":[null,[[1],null]]})", R"("v":[null,[[1.0],null]])"},
+        {R"({"o":{"k":null}})", R"("o":{"k":null})"},
+    };
+    for (const auto& [json, part] : cases) EXPECT_THAT(round_trip(schema, json), HasSubstr(part));
 }
 
 /// `levels` messages, each with the fields `before` and then the next one as field `number`.

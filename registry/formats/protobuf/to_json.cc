@@ -128,8 +128,12 @@ class RecordPrinter {
         for (const auto& present : values.by_number()) {
             const pb::FieldDescriptor& field = *present.second.field;
             if (!field.is_extension()) continue;
-            print_key("[" + std::string(field.full_name()) + "]");
+            print_key(extension_key(field));
             RETURN_IF_ERROR(print_field(field, values, depth));
+        }
+        if (!values.unknown().empty()) {
+            print_key(kUnknownFieldsKey);
+            append_text(out_, absl::Base64Escape(values.unknown()));
         }
         out_ += '}';
         return check_size();
