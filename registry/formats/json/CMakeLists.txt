@@ -1,8 +1,11 @@
 # Validation runs for every record of a strict topic, but most of its time is spent parsing the record. A second,
 # optimized unit would compile nlohmann's templates again.
 moldau_library(schema_json
-    COLD compare_combined.cc compare_containers.cc compare_scalars.cc comparison.cc compile.cc documents.cc
-         json_schema.cc matching.cc pattern.cc shape.cc validate.cc values.cc
+    COLD applicators.cc compare_arrays.cc compare_combined.cc compare_objects.cc compare_scalars.cc
+         compare_unevaluated.cc comparison.cc compile.cc documents.cc json_schema.cc matching.cc pattern.cc shape.cc
+         validate.cc values.cc warnings.cc
     DEPS schema http_routes absl::strings re2::re2)
 
-moldau_test(schema_json_test SOURCES comparison_test.cc compile_test.cc validate_test.cc DEPS schema_json)
+moldau_test(schema_json_test
+    SOURCES comparison_test.cc compile_test.cc evolution_test.cc validate_test.cc
+    DEPS schema_json sim_tests)

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <optional>
 
 #include "registry/formats/json/comparison.h"
@@ -59,6 +60,9 @@ void Comparison::compare_combined(Shape w, Shape r) {
     // Such as an enum of strings that becomes nullable.
     for (const Shape branch : read)
         if (w.is_product() && r.is_sum() && branch.is_product() && fits(w, branch)) return;
+    // Such as an `allOf` that loses the keywords beside it.
+    for (const Shape part : written)
+        if (w.kind == Kind::Mixed && part.is_combined() && fits(part, r)) return;
     if (!combines_as_widely(w, written.size(), r, read.size()))
         return fail_kinds("COMBINED_TYPE_CHANGED", w, r);
     match_parts(written, read, r.is_product() || (w.is_product() && written.size() > read.size()));
@@ -113,6 +117,26 @@ bool Comparison::explain_by(Shape w, Shape r) {
     if (!explaining_ || fits(w, r)) return false;
     compare(w, r);
     return !found_.empty();
+}
+
+/// Only then does a value that matches exactly one branch of `w` match exactly one of `r`.
+bool Comparison::has_same_branches(Shape w, Shape r) {
+    return w.kind == Kind::OneOf && std::ranges::equal(w.node->logic->one_of, r.node->logic->one_of,
+                                                       [this](const Node* a, const Node* b) {
+                                                           return proceed() && are_equivalent(a, b);
+                                                       });
+}
+
+void Comparison::compare_conditionals(const LogicRules& w, const LogicRules& r) {
+    const Shape if_true = shape_of(r.if_true);
+    const Shape if_false = shape_of(r.if_false);
+    if ((if_true.kind != Kind::Anything && !fits_exactly(r.condition, w.condition)) ||
+        (if_false.kind != Kind::Anything && !fits_exactly(w.condition, r.condition)))
+        return fail("CONDITION_CHANGED", "",
+                    "\"if\" may apply \"then\" or \"else\" to other values in {0} than in {1}",
+                    {"keep the old \"if\"", "keep the old \"if\""});
+    compare(shape_of(w.if_true), if_true, "(then)");
+    compare(shape_of(w.if_false), if_false, "(else)");
 }
 
 }  // namespace registry::json_schema

@@ -59,16 +59,16 @@ TEST(JsonCompatibility, TypesAndLimits) {
         {"{'type':'string','connect.type':'bytes'}", "{'type':'number','connect.type':'bytes'}", "",
          ""},
         {"{'maxLength':8}", "{'maxLength':9}", "", "MAX_LENGTH_DECREASED $"},
-        {"{'minLength':1}", "{'type':'string'}", "", "MIN_LENGTH_ADDED $"},
+        {"{'type':'string','minLength':1}", "{'type':'string'}", "", "MIN_LENGTH_ADDED $"},
         {"{'pattern':'a'}", "{'pattern':'b'}", "PATTERN_CHANGED $", "PATTERN_CHANGED $"},
-        {"{'pattern':'a'}", "{'type':'string'}", "", "PATTERN_ADDED $"},
+        {"{'type':'string','pattern':'a'}", "{'type':'string'}", "", "PATTERN_ADDED $"},
         {"{'minimum':0,'maximum':5}", "{'minimum':0.5,'maximum':6}", "MINIMUM_INCREASED $",
          "MAXIMUM_DECREASED $"},
         {"{'exclusiveMinimum':0}", "{'exclusiveMaximum':0}", "EXCLUSIVE_MAXIMUM_ADDED $",
          "EXCLUSIVE_MINIMUM_ADDED $"},
         {"{'multipleOf':0.3}", "{'multipleOf':0.1}", "", "MULTIPLE_OF_EXPANDED $"},
         {"{'multipleOf':4}", "{'multipleOf':6}", "MULTIPLE_OF_CHANGED $", "MULTIPLE_OF_CHANGED $"},
-        {"{'multipleOf':4}", "{'type':'number'}", "", "MULTIPLE_OF_ADDED $"},
+        {"{'type':'number','multipleOf':4}", "{'type':'number'}", "", "MULTIPLE_OF_ADDED $"},
         {"{'enum':[1,2]}", "{'enum':[3,2,1.0]}", "", "ENUM_ARRAY_NARROWED $"},
         {"{'const':1}", "{'const':2}", "ENUM_ARRAY_CHANGED $", "ENUM_ARRAY_CHANGED $"},
         {"{'const':1}", "{'enum':[1,2]}", "", "ENUM_ARRAY_NARROWED $"},
@@ -89,7 +89,8 @@ TEST(JsonCompatibility, OpenObjects) {
          "REQUIRED_ATTRIBUTE_ADDED $.note", ""},
         {with_properties(kNote), with_properties(kNoteWithDefault, kNoteRequired), "", ""},
         {empty, with_properties("", kClosed), "ADDITIONAL_PROPERTIES_REMOVED $", ""},
-        {empty, "{'additionalProperties':{'type':'null'}}", "ADDITIONAL_PROPERTIES_NARROWED $", ""},
+        {empty, with_properties("", ",'additionalProperties':{'type':'null'}"),
+         "ADDITIONAL_PROPERTIES_NARROWED $", ""},
         {"{'minProperties':1}", "{'maxProperties':1}", "MAX_PROPERTIES_ADDED $",
          "MIN_PROPERTIES_ADDED $"},
     });
@@ -111,11 +112,15 @@ TEST(JsonCompatibility, ClosedAndPartlyOpenObjects) {
         {with_properties("", numbers), with_properties("'a':{'type':'integer'}", numbers),
          "TYPE_NARROWED $.a", ""},
         {with_properties("", prefixed), with_properties("'n_a':{'type':'number'}", prefixed), "",
-         "TYPE_NARROWED $.n_a"},
+         ""},
+        {with_properties("'n_a':{'type':'number'}", kClosed), with_properties("", prefixed),
+         "TYPE_NARROWED $.n_a",
+         "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL $[/^n_/], ADDITIONAL_PROPERTIES_REMOVED $"},
         {with_properties("", unknown), with_properties("'a':{'type':'number'}", unknown),
-         "TYPE_CHANGED $.a", "TYPE_CHANGED $.a"},
-        {with_properties("", numbers), "{'additionalProperties':{'type':'integer'}}",
-         "TYPE_NARROWED $.*", ""},
+         "TYPE_CHANGED $.a", ""},
+        {with_properties("", numbers),
+         with_properties("", ",'additionalProperties':{'type':'integer'}"), "TYPE_NARROWED $.*",
+         ""},
     });
 }
 
@@ -151,7 +156,7 @@ TEST(JsonCompatibility, Dependencies) {
 TEST(JsonCompatibility, Arrays) {
     expect_changes({
         {"{'items':{'type':'integer'}}", "{'items':{'type':'number'}}", "", "TYPE_NARROWED $[*]"},
-        {"{'items':{'type':'null'}}", "{'type':'array'}", "", "SCHEMA_ADDED $[*]"},
+        {"{'type':'array','items':{'type':'null'}}", "{'type':'array'}", "", "SCHEMA_ADDED $[*]"},
         {"{'items':[{}]}", "{'items':[{},{'const':1}]}", "ITEM_ADDED_TO_OPEN_CONTENT_MODEL $[1]",
          ""},
         {"{'items':[{}],'additionalItems':false}", in_2020("'prefixItems':[{},{}],'items':false"),
@@ -192,6 +197,146 @@ TEST(JsonCompatibility, Combinators) {
         {"{'type':['null','object']}", "{'type':['null','object'],'properties':{'a':{'const':1}}}",
          "OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL $.a", ""},
     });
+}
+
+TEST(JsonCompatibility, AnImpliedTypeIsNoType) {
+    const std::string typeless = "{'properties':{}}";
+    expect_changes({{typeless, with_properties(""), "TYPE_NARROWED $", ""}});
+    expect_changes({{typeless, with_properties(""), "", ""}}, /*lenient=*/true);
+}
+
+TEST(JsonCompatibility, RequiredNamesNeedNoSchema) {
+    const auto address = [](const std::string& required) {
+        return "{'allOf':[" + with_properties(kNote) + ",{'required':[" + required + "]}]}";
+    };
+    expect_changes({
+        {address(""), address("'note'"), "REQUIRED_ATTRIBUTE_ADDED $.note", ""},
+        {with_properties(""), with_properties("", kNoteRequired), "REQUIRED_ATTRIBUTE_ADDED $.note",
+         ""},
+        {with_properties(""), with_properties("'note':{}", kNoteRequired),
+         "REQUIRED_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL $.note", ""},
+    });
+}
+
+TEST(JsonCompatibility, PatternsAndNamesOfProperties) {
+    const auto with = [](const std::string& patterns, const std::string& more = "") {
+        return with_properties("", ",'patternProperties':{" + patterns + "}" + more);
+    };
+    const std::string x = "'^x':{'type':'integer'}";
+    const std::string added = "OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL ";
+    const std::string removed = "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL ";
+    expect_changes({
+        {with(x), with("'^x':{'type':'number'}"), "", "TYPE_NARROWED $[/^x/]"},
+        {with(""), with(x), added + "$[/^x/]", ""},
+        {with(x), with_properties(kNote, ",'patternProperties':{" + x + "}"), added + "$.note", ""},
+        {with(x, kClosed), with(x + ",'^y':{'type':'null'}", kClosed), "", removed + "$[/^y/]"},
+        {with(x, kClosed), with(x + ",'^y?':{'type':'null'}", kClosed), "TYPE_CHANGED $[/^y?/]",
+         removed + "$[/^y?/]"},
+        {with_properties(kNote, kClosed),
+         with_properties(kNote, std::string(kClosed) + ",'patternProperties':{'e$':false}"),
+         "TYPE_CHANGED $.note", ""},
+        {"{'propertyNames':{'maxLength':1}}", "{'propertyNames':{'maxLength':2}}", "",
+         "MAX_LENGTH_DECREASED $(propertyNames)"},
+        {"{'properties':{}}", "{'propertyNames':{'type':'string'}}", "", ""},
+    });
+}
+
+TEST(JsonCompatibility, TuplesAndLists) {
+    expect_changes({
+        {"{'items':{'const':1}}", "{'items':[{'const':1}]}", "", "ADDITIONAL_ITEMS_NARROWED $"},
+        // Without a tuple, `additionalItems` closes nothing.
+        {"{'additionalItems':false}", "{'items':[{}],'additionalItems':false}",
+         "ADDITIONAL_ITEMS_REMOVED $", ""},
+    });
+}
+
+TEST(JsonCompatibility, Contains) {
+    const auto with = [](const std::string& values, const std::string& more = "") {
+        return in_2020("'contains':{'enum':[" + values + "]}" + more);
+    };
+    expect_changes({
+        {"{'minItems':0}", "{'contains':{}}", "CONTAINS_ADDED $", "MIN_ITEMS_ADDED $"},
+        {with("1"), with("1,2"), "", "ENUM_ARRAY_NARROWED $(contains)"},
+        {with("1"), with("1", ",'minContains':3"), "MIN_CONTAINS_INCREASED $", ""},
+        {with("1"), with("2", ",'minContains':0"), "",
+         "MIN_CONTAINS_INCREASED $, ENUM_ARRAY_CHANGED $(contains)"},
+        {with("1"), with("1", ",'maxContains':1"), "MAX_CONTAINS_ADDED $", ""},
+        {with("1", ",'maxContains':1"), with("1,2", ",'maxContains':1"), "CONTAINS_CHANGED $",
+         "CONTAINS_CHANGED $"},
+    });
+}
+
+TEST(JsonCompatibility, Conditions) {
+    expect_changes({
+        {"{'if':{'required':['a']},'then':{'required':['b']}}",
+         "{'if':{'required':['a']},'then':{'required':['b','c']}}",
+         "REQUIRED_ATTRIBUTE_ADDED $(then).c", ""},
+        {"{'if':{'const':1},'then':false}", "{'if':{'enum':[1,2]},'then':false}",
+         "CONDITION_CHANGED $", ""},
+        {"{'if':{'const':1},'else':false}", "{'if':{'enum':[1,2]},'else':false}", "",
+         "CONDITION_CHANGED $"},
+        {"{'if':{'const':1}}", "{'if':{'const':1},'else':{'const':2}}", "TYPE_CHANGED $(else)", ""},
+    });
+}
+
+TEST(JsonCompatibility, NothingIsToleratedUnderNot) {
+    const auto negated = [](const std::string& schema) { return "{'not':" + schema + "}"; };
+    expect_changes(
+        {
+            {negated(with_properties(kNoteWithDefault, kNoteRequired)),
+             negated(with_properties(kNoteWithDefault)), "NOT_TYPE_EXTENDED $", ""},
+            {negated(with_properties(kNote)), negated(with_properties("")), "NOT_TYPE_EXTENDED $",
+             ""},
+            {negated("{'oneOf':[{},{'const':1}]}"), negated("{'oneOf':[{}]}"),
+             "NOT_TYPE_EXTENDED $", "NOT_TYPE_EXTENDED $"},
+        },
+        /*lenient=*/true);
+}
+
+TEST(JsonCompatibility, UnevaluatedAloneIsAdditional) {
+    const auto object = [](const std::string& properties, const std::string& rest) {
+        return in_2020("'properties':{" + properties + "},'unevaluatedProperties':" + rest);
+    };
+    const auto array = [](const std::string& items, const std::string& rest) {
+        return in_2020("'prefixItems':[" + items + "],'unevaluatedItems':" + rest);
+    };
+    expect_changes({
+        {object("", "true"), object("", "false"), "ADDITIONAL_PROPERTIES_REMOVED $", ""},
+        {object("", "false"), object(kNote, "false"), "",
+         "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL $.note"},
+        {object("", "{'type':'null'}"), object(kNote, "{'type':'null'}"), "TYPE_CHANGED $.note",
+         "TYPE_CHANGED $.note"},
+        {array("{}", "true"), array("{}", "false"), "ADDITIONAL_ITEMS_REMOVED $", ""},
+        {array("{}", "{'type':'integer'}"), array("{},{'type':'number'}", "{'type':'integer'}"), "",
+         "TYPE_NARROWED $[1]"},
+    });
+}
+
+TEST(JsonCompatibility, UnevaluatedBesideOtherSchemas) {
+    const auto derived = [](const std::string& own, const std::string& inherited) {
+        return in_2020("'$ref':'#/x','properties':{" + own +
+                       "},'unevaluatedProperties':false,'x':{'properties':{" + inherited + "}}");
+    };
+    const auto variants = [](const std::string& first) {
+        return in_2020("'oneOf':[{'required':['a'],'properties':{'a':{}" + first +
+                       "}},{'required':['b'],'properties':{'b':{},'c':{}}}],"
+                       "'unevaluatedProperties':false");
+    };
+    const auto tuple = [](const std::string& items) {
+        return in_2020("'allOf':[{'prefixItems':[" + items + "]}],'unevaluatedItems':false");
+    };
+    const std::string both = "'allOf':[{'properties':{'a':{}}},{'required':['a']}]";
+    const std::string lost = "UNEVALUATED_PROPERTIES_EXTENDED ";
+    expect_changes({
+        {derived("", "'a':{}"), derived(kNote, "'a':{}"), "", lost + "$.note"},
+        {derived("", ""), derived("", "'a':{}"), "", lost + "$.a"},
+        {derived("", "'a':{}"), derived("'a':{}", ""), "", ""},
+        {variants(""), variants(",'c':{}"), "", lost + "$.c"},
+        {tuple("{}"), tuple("{},{}"), "", "UNEVALUATED_ITEMS_EXTENDED $[1]"},
+        {in_2020(both), in_2020(both + ",'unevaluatedProperties':false"),
+         "COMBINED_TYPE_SUBSCHEMAS_CHANGED $, COMBINED_TYPE_SUBSCHEMAS_CHANGED $", ""},
+    });
+    expect_changes({{derived("", ""), derived(kNote, ""), "", ""}}, /*lenient=*/true);
 }
 
 TEST(JsonCompatibility, ReferencesAreFollowedAndCyclesEnd) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "registry/formats/json/documents.h"
+#include "registry/formats/json/warnings.h"
 
 namespace registry::json_schema {
 namespace {
@@ -20,6 +21,31 @@ template <class Rules>
 Rules& created(std::unique_ptr<Rules>& rules) {
     if (!rules) rules = std::make_unique<Rules>();
     return *rules;
+}
+
+bool applies_other_schemas(const Node& node) {
+    const LogicRules& logic = or_empty(node.logic);
+    return node.ref || node.unresolved_ref || !logic.all_of.empty() || !logic.any_of.empty() ||
+           !logic.one_of.empty() || logic.condition;
+}
+
+void simplify_unevaluated(Node& node) {
+    const bool is_alone = !applies_other_schemas(node);
+    if (const Node*& unevaluated = node.logic->unevaluated_properties) {
+        const ObjectRules& rules = or_empty(node.object);
+        if (rules.additional) unevaluated = nullptr;
+        else if (is_alone && rules.dependent_schemas.empty())
+            created(node.object).additional = std::exchange(unevaluated, nullptr);
+    }
+    if (const Node*& unevaluated = node.logic->unevaluated_items) {
+        if (or_empty(node.array).rest()) {
+            unevaluated = nullptr;
+        } else if (is_alone && !or_empty(node.array).contains) {
+            ArrayRules& rules = created(node.array);
+            (rules.is_tuple ? rules.additional : rules.all_items) =
+                std::exchange(unevaluated, nullptr);
+        }
+    }
 }
 
 /// Reads one node at a time and queues those that it names, so references cause no recursion.
@@ -75,11 +101,16 @@ class Compiler {
             read_array(node, value);
             read_object(node, value);
         }
+        if (node.logic) simplify_unevaluated(node);
     }
 
     /// Whether the current keyword is this one, which earlier drafts ignore.
-    bool is(std::string_view keyword, Draft since = Draft::V4) const {
-        return keyword_ == keyword && draft_ >= since;
+    bool is(std::string_view keyword, Draft since = Draft::V4) {
+        if (keyword_ != keyword) return false;
+        if (draft_ < since)
+            warn(
+                "is ignored, because the schema's draft lacks it; name a later one in \"$schema\"");
+        return draft_ >= since;
     }
 
     void read_general(Node& node, const OrderedJson& value) {
@@ -88,6 +119,11 @@ class Compiler {
         if (is("$recursiveRef", Draft::V2019) || is("$dynamicRef", Draft::V2019)) {
             read_ref(node, value);
             node.is_ref_ambiguous = value.is_string() && documents_.is_ambiguous(text_of(value));
+            if (node.is_ref_ambiguous)
+                warn(
+                    fmt::format("has several possible targets, {}. Compatibility checks follow "
+                                "only the nearest target",
+                                kRecordsAreRejected));
         }
         if (is("const", Draft::V6)) created(node.constant).insert(value_key(value));
         if (is("connect.type"))
@@ -113,10 +149,13 @@ class Compiler {
         if (!expect(value.is_string(), "a string", value)) return;
         const OrderedJson* target = documents_.find(*schema_, text_of(value));
         if (target && is_schema(*target)) {
+            if (node.ref) warn("replaces the reference beside it; list both in an \"allOf\"");
             node.ref = node_for(*target);
             return;
         }
         node.unresolved_ref = &value;
+        warn(fmt::format("names {}, which is not registered, {}", quoted_name(text_of(value)),
+                         kRecordsAreRejected));
         if (is_meta_schema(text_of(value)) || !is_strict()) return;
         reject(fmt::format(
             "names {}, which is no schema here or in the references; nothing is fetched, so "
@@ -143,7 +182,12 @@ class Compiler {
         if (is("maxLength")) created(node.string).length.max = count(value);
         if (is("pattern") && expect(value.is_string(), "a string", value))
             created(node.string).pattern = pattern(text_of(value));
-        if (is("format")) created(node.string);
+        if (is("format")) {
+            created(node.string);
+            warn(
+                "is not checked here or elsewhere in the schema, neither in records nor between "
+                "versions; use \"pattern\" to restrict a string");
+        }
     }
 
     void read_number(Node& node, const OrderedJson& value) {
@@ -273,6 +317,12 @@ class Compiler {
     void reject(const std::string& fault) {
         error_ = base::invalid(
             fmt::format("{}: \"{}\" {}", documents_.location(*schema_), keyword_, fault));
+    }
+
+    void warn(std::string_view problem) {
+        if (graph_.unchecked.contains(keyword_)) return;
+        graph_.unchecked[keyword_] =
+            fmt::format("{}: \"{}\" {}", documents_.location(*schema_), keyword_, problem);
     }
 
     Graph& graph_;

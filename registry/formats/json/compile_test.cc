@@ -75,6 +75,38 @@ TEST(JsonSchemaParsing, ARecordIsNotValidByADocumentThatIsMissing) {
     EXPECT_EQ(refusal("{'$ref':'http://json-schema.org/draft-07/schema#'}"), "");
 }
 
+TEST(JsonSchemaWarnings, NameWhatIsNotChecked) {
+    const std::pair<std::string, std::string> cases[] = {
+        {"{'items':{'format':'date-time'},'not':{'format':'uri'}}", "#/items: \"format\" is not"},
+        {"{'unevaluatedProperties':false}", "#: \"unevaluatedProperties\" is ignored"},
+        {"{'$ref':'http://json-schema.org/draft-07/schema#'}", "not registered, so strict"},
+        {in_2020("'$dynamicRef':'#n','x':{'$dynamicAnchor':'n'},'y':{'$dynamicAnchor':'n'}"),
+         "several possible targets, so strict"},
+        {in_2020("'$ref':'#/x','$dynamicRef':'#/x','x':{}"), "replaces the reference beside it"},
+        {"{'pattern':'(?!a)'}", "reject each record that it applies to"},
+        {"{'oneOf':[{'type':'null'},{'type':'integer'},{'type':'number'}]}",
+         R"(may match both {"type":"integer"} and {"type":"number"})"},
+        {"{'type':'object','oneOf':[{'properties':{'k':{'const':1}}},"
+         "{'properties':{'k':{'const':2}}}]}",
+         "may match both"},
+    };
+    for (const auto& [text, expected] : cases)
+        EXPECT_THAT(parsed(text)->warnings(), testing::ElementsAre(HasSubstr(expected))) << text;
+    EXPECT_EQ(violation(parsed("{'format':'date-time'}"), "'yesterday'"), "");
+}
+
+TEST(JsonSchemaWarnings, BranchesThatExcludeEachOtherHaveNone) {
+    const std::string texts[] = {
+        "{'oneOf':[{'type':'null'},{'enum':['a',1]},{'$ref':'#/x'}],'x':{'type':'array'}}",
+        "{'oneOf':[" + repeated(50, "{{'const':{0}}}") + "]}",
+        "{'type':'object','required':['k'],'oneOf':[{'properties':{'k':{'const':1}}},"
+        "{'properties':{'k':{'const':2}}}]}",
+        "{'oneOf':[{'type':'object','required':['a']},{'additionalProperties':false}]}",
+    };
+    for (const std::string& text : texts)
+        EXPECT_THAT(parsed(text)->warnings(), testing::IsEmpty()) << text;
+}
+
 TEST(JsonSchemaParsing, LimitsApply) {
     const std::string texts[] = {
         "{'default':" + std::string(300, '[') + std::string(300, ']') + "}",

@@ -5,6 +5,7 @@
 #include "registry/formats/json/comparison.h"
 #include "registry/formats/json/compile.h"
 #include "registry/formats/json/validate.h"
+#include "registry/formats/json/warnings.h"
 
 namespace registry {
 namespace {
@@ -27,7 +28,7 @@ class JsonSchema final : public Schema {
     SchemaType type() const override { return SchemaType::Json; }
     std::string canonical_text() const override { return print(KeyOrder::AsParsed); }
     std::string normalized_text() const override { return print(KeyOrder::Sorted); }
-    std::vector<std::string> warnings() const override { return graph_->patterns.explanations(); }
+    std::vector<std::string> warnings() const override { return json_schema::warnings_of(*graph_); }
 
     base::Status validate(base::View payload) const override {
         ASSIGN_OR_RETURN(const OrderedJson record, parse_json_record(base::as_text(payload)));
@@ -47,7 +48,7 @@ class JsonSchema final : public Schema {
     }
 
     base::Result<base::Bytes> from_json(std::string_view json, std::string_view) const override {
-        RETURN_IF_ERROR(parse_json_record(json).status());
+        RETURN_IF_ERROR(parse_input_record(json).status());
         // The limit on steps depends on the size, so this checks the bytes that a broker would.
         const std::string text = json_schema::minified(json);
         const base::View payload = base::as_bytes(text);

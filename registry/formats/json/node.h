@@ -60,6 +60,9 @@ struct ArrayRules {
     Range contains_count;
     Range size;
     bool unique = false;
+
+    /// The schema of the items after `tuple`.
+    const Node* rest() const { return is_tuple ? additional : all_items; }
 };
 
 struct ObjectRules {
@@ -82,6 +85,8 @@ struct LogicRules {
     const Node* condition = nullptr;
     const Node* if_true = nullptr;
     const Node* if_false = nullptr;
+    /// Set only if other schemas can evaluate items or properties. Otherwise the keyword means the
+    /// same as `items` or `additionalProperties`, and is stored as that.
     const Node* unevaluated_items = nullptr;
     const Node* unevaluated_properties = nullptr;
 };
@@ -111,6 +116,12 @@ struct Node {
     std::unique_ptr<LogicRules> logic;
 };
 
+template <class Rules>
+const Rules& or_empty(const std::unique_ptr<Rules>& rules) {
+    static const Rules empty;
+    return rules ? *rules : empty;
+}
+
 inline constexpr size_t kMaxRefChain = 64;
 
 struct Graph {
@@ -118,6 +129,8 @@ struct Graph {
     std::deque<OrderedJson> documents;
     std::deque<Node> nodes;
     Patterns patterns;
+    /// By keyword: a message about its first use that is not checked.
+    std::map<std::string_view, std::string> unchecked;
 };
 
 /// Looking up or comparing a text takes this many steps of a Budget.

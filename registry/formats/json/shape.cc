@@ -25,6 +25,8 @@ uint32_t kinds_of(const Node& node) {
     if (!node.logic->one_of.empty()) kinds |= bit(Kind::OneOf);
     if (node.logic->negated) kinds |= bit(Kind::Not);
     if (node.logic->condition) kinds |= bit(Kind::Conditional);
+    if (node.logic->unevaluated_items) kinds |= bit(Kind::UnevaluatedItems);
+    if (node.logic->unevaluated_properties) kinds |= bit(Kind::UnevaluatedProperties);
     return kinds;
 }
 
@@ -35,9 +37,21 @@ const Nodes& branches_of(Shape shape) {
 }
 
 std::string_view kind_name(Kind kind) {
-    constexpr std::string_view kNames[] = {
-        "several types", "enum", "const",         "allOf",     "anyOf",   "oneOf", "not", "if",
-        "$ref",          "$ref", "a combination", "any value", "no value"};
+    constexpr std::string_view kNames[] = {"several types",
+                                           "enum",
+                                           "const",
+                                           "allOf",
+                                           "anyOf",
+                                           "oneOf",
+                                           "not",
+                                           "if",
+                                           "unevaluatedItems",
+                                           "unevaluatedProperties",
+                                           "$ref",
+                                           "$ref",
+                                           "a combination",
+                                           "any value",
+                                           "no value"};
     const auto position = static_cast<size_t>(kind);
     return position < kTypeNames.size() ? kTypeNames[position]
                                         : kNames[position - kTypeNames.size()];

@@ -26,6 +26,8 @@ enum class Kind : uint8_t {
     OneOf,
     Not,
     Conditional,
+    UnevaluatedItems,
+    UnevaluatedProperties,
     UnresolvedRef,
     /// Never in a Shape, which follows references.
     Ref,

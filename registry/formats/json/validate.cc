@@ -179,7 +179,7 @@ class Validator {
 
     bool check_array(const ArrayRules& rules, const OrderedJson& array, Evaluated& evaluated) {
         if (!check_count(rules.size, array.size(), "items")) return false;
-        const Node* rest = rules.is_tuple ? rules.additional : rules.all_items;
+        const Node* rest = rules.rest();
         for (size_t i = 0; i < array.size(); ++i) {
             const Node* item = i < rules.tuple.size() ? rules.tuple[i] : rest;
             if (!item) break;

@@ -14,31 +14,6 @@
 namespace registry::json_schema {
 namespace {
 
-/// A literal as `digits` times ten to the power of `exponent`, without its sign.
-struct DecimalLiteral {
-    std::string digits;
-    int64_t exponent = 0;
-};
-
-/// Nothing if the exponent is absurdly large.
-std::optional<DecimalLiteral> split_literal(std::string_view literal) {
-    if (literal.starts_with('-')) literal.remove_prefix(1);
-    int32_t exponent = 0;
-    if (const size_t e = literal.find_first_of("eE"); e != std::string_view::npos) {
-        const std::string_view text = literal.substr(literal[e + 1] == '+' ? e + 2 : e + 1);
-        if (std::from_chars(text.begin(), text.end(), exponent).ec != std::errc()) return {};
-        literal = literal.substr(0, e);
-    }
-    DecimalLiteral decimal{std::string(literal), exponent};
-    if (const size_t point = literal.find('.'); point != std::string_view::npos) {
-        decimal.digits.erase(point, 1);
-        decimal.exponent -= static_cast<int64_t>(literal.size() - point - 1);
-    }
-    std::string& digits = decimal.digits;
-    digits.erase(0, std::min(digits.find_first_not_of('0'), digits.size() - 1));
-    return decimal;
-}
-
 struct Decimal {
     /// Not a multiple of ten, unless it is zero.
     uint64_t significand = 0;
@@ -162,5 +137,7 @@ std::string property_step(std::string_view name) {
     if (!text.empty() && std::all_of(text.begin(), text.end(), plain)) return "." + text;
     return "[" + quoted_name(name) + "]";
 }
+
+std::string pattern_step(std::string_view pattern) { return "[/" + shortened(pattern) + "/]"; }
 
 }  // namespace registry::json_schema

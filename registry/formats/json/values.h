@@ -40,5 +40,7 @@ std::string shortened(std::string_view text);
 std::string quoted_name(std::string_view name);
 /// A step of a path such as `$.customer["first name"]`.
 std::string property_step(std::string_view name);
+/// The same for the properties that match a pattern: `[/^x-/]`.
+std::string pattern_step(std::string_view pattern);
 
 }  // namespace registry::json_schema
