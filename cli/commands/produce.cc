@@ -270,8 +270,8 @@ base::Status Produce::not_acknowledged(const Deliveries& deliveries) const {
     // Without a producer id, librdkafka only reports that it has purged its queue.
     if (!limits_.may_write)
         return failure(kafka::ErrorCode::topic_authorization_failed, "writing needs WRITE", what);
-    // librdkafka's batches are valid, so nothing else can be wrong with a record of theirs.
-    if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_RECORD &&
+    // librdkafka's batches are valid, but it drops the broker's reason for rejecting a record.
+    if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_RECORD && limits_.only_compacted &&
         !deliveries.first_failure_has_key)
         return base::precondition(
             what +
@@ -285,6 +285,10 @@ base::Status Produce::not_acknowledged(const Deliveries& deliveries) const {
             "To raise the limit" +
             (limits_.max_message_bytes ? " of " + bytes_text(*limits_.max_message_bytes) : "") +
             ": moldau topic alter " + topic + " --set max.message.bytes=BYTES";
+    if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_RECORD)
+        advice =
+            "A topic with schema validation needs records that fit a registered schema: "
+            "--value-schema latest. A compacted topic needs keys: --key KEY";
     if (deliveries.first_error == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP)
         advice = "To give them the current time: --ignore timestamp";
     if (deliveries.first_error == RD_KAFKA_RESP_ERR_POLICY_VIOLATION)

@@ -135,8 +135,8 @@ def test_avro_logical_types(broker: Cluster) -> None:
     assert broker.consume("pay", "--decode", "value") == lines * 2
 
     too_large = base64.b64encode(framed(schema_id, b"\2\x14" + b"\1" * 10)).decode()
-    for value, cause in ((f'"value_base64": "{too_large}"', "not a valid decimal(20,2)"),
-                         (f'"value": {{"id": 1, "id": 2}}, "value_schema_id": {schema_id}', '"id" twice')):
+    for value, cause in ((f'"value": {{"id": 1, "id": 2}}, "value_schema_id": {schema_id}', '"id" twice'),
+                         (f'"value_base64": "{too_large}"', "schema validation")):
         assert cause in broker("produce", "pay", "--input", "json", stdin=f"{{{value}}}", code=ERROR).err
 
 
