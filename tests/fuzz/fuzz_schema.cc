@@ -30,26 +30,43 @@ void check_texts(const Schema& schema, std::span<const ResolvedReference> refere
         CHECK(((**again).*form)() == text) << text;
     }
     CHECK(!schema.resolved_text().empty());
+    for (const std::string& warning : schema.warnings()) CHECK(!warning.empty());
 }
 
-void check_comparison(const Schema& reader, const Schema& writer, bool reader_is_new) {
+/// Protobuf has a second parser, for descriptors, whose nested messages may have other indexes.
+void check_serialized_text(const Schema& schema, std::span<const ResolvedReference> references) {
+    const std::string text = schema.serialized_text();
+    const auto again = parse_schema(schema.type(), {text, references, Strictness::Stored});
+    if (succeeded(again.status()) && (*again)->normalized_text() == schema.normalized_text())
+        (*again)->match_indexes(schema);
+}
+
+void check_comparison(const Schema& reader, const Schema& writer, const CompareOptions& options) {
     Budget budget(100'000);
-    const auto found = reader.incompatibilities(writer, {.reader_is_new = reader_is_new}, budget);
+    const auto found = reader.incompatibilities(writer, options, budget);
     if (!succeeded(found.status())) return;
     CHECK(found->size() <= kMaxIncompatibilities);
     for (const Incompatibility& one : *found) CHECK(!one.cause.empty() && !one.remedy.empty());
 }
 
-void check_records(const Schema& schema, std::string_view json, base::View payload) {
+void check_payload(const Schema& schema, base::View payload) {
     succeeded(schema.validate(payload));
     succeeded(schema.record_name(payload).status());
     if (const auto text = schema.to_json(payload); succeeded(text.status())) {
         CHECK(base::valid_utf8(*text) && text->find('\n') == std::string::npos) << *text;
     }
-    if (const auto encoded = schema.from_json(json, ""); succeeded(encoded.status())) {
-        const base::Status valid = schema.validate(*encoded);
-        CHECK(valid.ok() || absl::IsResourceExhausted(valid)) << valid;
-    }
+}
+
+/// Random bytes seldom get far in a decoder, so it also gets the encoder's, as does `other`'s.
+void check_records(const Schema& schema, const SchemaPtr& other, std::string_view json,
+                   base::View payload) {
+    check_payload(schema, payload);
+    const auto encoded = schema.from_json(json, "");
+    if (!succeeded(encoded.status())) return;
+    const base::Status valid = schema.validate(*encoded);
+    CHECK(valid.ok() || absl::IsResourceExhausted(valid)) << valid;
+    check_payload(schema, *encoded);
+    if (other) check_payload(*other, *encoded);
 }
 
 }  // namespace
@@ -73,17 +90,17 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
         references.push_back({"other", std::string(parts[1])});
         schema = parse_schema(type, {parts[0], references}, kFuzzLimits);
     }
+    const auto stored = parse_schema(type, {parts[1], {}, Strictness::Stored}, kFuzzLimits);
     if (succeeded(schema.status())) {
         check_texts(**schema, references);
-        check_records(**schema, parts[2], base::as_bytes(rest));
+        if (type == SchemaType::Protobuf) check_serialized_text(**schema, references);
+        check_records(**schema, stored.value_or(nullptr), parts[2], base::as_bytes(rest));
     }
-
-    const auto stored = parse_schema(type, {parts[1], {}, Strictness::Stored}, kFuzzLimits);
     if (!succeeded(stored.status())) return 0;
-    check_records(**stored, parts[2], base::as_bytes(rest));
-    if (schema.ok()) {
-        check_comparison(**schema, **stored, true);
-        check_comparison(**stored, **schema, false);
-    }
+    check_records(**stored, schema.value_or(nullptr), parts[2], base::as_bytes(rest));
+    if (!schema.ok()) return 0;
+    check_comparison(**schema, **stored, {.reader_is_new = true});
+    check_comparison(**stored, **schema, {.reader_is_new = false});
+    if (type == SchemaType::Json) check_comparison(**schema, **stored, {.lenient = true});
     return 0;
 }
