@@ -225,7 +225,7 @@ std::string reading_loss(Dice& dice, const pb::Descriptor& writer, const pb::Des
     CHECK(written->ParseFromString(std::string(base::as_text(random_message(dice, writer)))));
     const std::string record = written->SerializeAsString();
     const std::string payload = '\0' + record;
-    const std::string error = base::message(schema.to_json(base::as_bytes(payload)).status());
+    std::string error = base::message(schema.to_json(base::as_bytes(payload)).status());
     if (error.ends_with("the string is not valid UTF-8")) {
         exempt.push_back(&binary_texts);
         return "";
