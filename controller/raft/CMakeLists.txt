@@ -18,7 +18,7 @@ add_executable(raft_sim sim/raft_sim.cc)
 target_link_libraries(raft_sim PRIVATE raft_sim_parts moldau_raft)
 # The extra seeds have found bugs before.
 moldau_run(raft_sim sim ${MOLDAU_SEEDS} --seeds 524288..524437 --seeds 1048576..1048675
-           --seeds 10159 --seeds 17404 --seeds 421820)
+           --seeds 10159 --seeds 17404 --seeds 55424 --seeds 421820)
 
 moldau_test(raft_script_test
     SOURCES sim/script_test.cc

@@ -67,7 +67,10 @@ void Ghost::writes(const Disk& before, const Write& w) {
     if (w.from == 0) return;
     for (Index i = w.from; i <= before.last() && i <= last(); ++i) {
         const auto* old = before.entry(i);
-        if (!old || *old != committed_[static_cast<size_t>(i - 1)].entry) continue;
+        const Committed& committed = committed_[static_cast<size_t>(i - 1)];
+        if (!old || *old != committed.entry) continue;
+        // A node that is still in an earlier term was not counted for the commit.
+        if (w.state.term < committed.commit_term) continue;
         const auto k = static_cast<size_t>(i - w.from);
         if (k >= w.entries.size() || w.entries[k] != *old)
             return fail("10: " + name(before.self()) + " cuts off committed entry " +
@@ -173,7 +176,7 @@ void Ghost::grow(Node& node, Index to) {
             const auto before = std::exchange(configuration_, *Configuration::decode(e.data));
             check_votes(before);
         }
-        committed_.push_back({std::move(e), state});
+        committed_.push_back({std::move(e), state, raft.term()});
     }
 }
 

@@ -51,6 +51,7 @@ class Ghost {
     struct Committed {
         Entry entry;
         State state;  // with it applied
+        Term commit_term = 0;
     };
 
     const std::optional<std::string>& broken() const { return broken_; }
