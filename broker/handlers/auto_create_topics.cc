@@ -73,6 +73,11 @@ void request_auto_creation(const CallPtr& call, const std::set<std::string>& nam
         std::nullopt, for_client);
 }
 
+/// The registry would take such a topic for another registry's, and stop working.
+bool is_awaited_by_registry(const Call& call, const std::string& name) {
+    return name == call.services.settings.registry_topic && !call.local.image->registry_topic();
+}
+
 /// As in Kafka, only one creation per topic is in flight, however often clients name it.
 void auto_create_in_background(const CallPtr& call, const std::set<std::string>& names) {
     constexpr size_t max_topics = 1000;
@@ -98,6 +103,10 @@ void auto_create_topics(const CallPtr& call, const std::set<std::string>& names,
             refused[name] = {kafka::ErrorCode::unknown_topic_or_partition,
                              "not created automatically, as link " + link->name +
                                  " selects this name: create it at the source, or here explicitly"};
+        else if (is_awaited_by_registry(*call, name))
+            refused[name] = {kafka::ErrorCode::unknown_topic_or_partition,
+                             "not created automatically, as the schema registry needs this name "
+                             "(schema.registry.topic)"};
         else allowed.insert(name);
     }
     if (allowed.empty()) return done(std::move(refused));
