@@ -78,7 +78,7 @@ moldau_library(broker
         node/image_cluster.cc node/node.cc node/node_service.cc node/start_check.cc
         metrics/of_registry.cc rpc/broker_fetch.cc
         registry/caller.cc registry/listener.cc registry/logins.cc registry/replayer.cc registry/service.cc
-        registry/topic_log.cc registry/worker.cc registry/writer.cc
+        registry/throttle.cc registry/topic_log.cc registry/worker.cc registry/writer.cc
         peers/share_drain_calls.cc replicas/share_drain_gate.cc
         replicas/deleted_space.cc replicas/load_reporter.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
@@ -132,7 +132,7 @@ moldau_test(audit_test
     DEPS broker)
 
 moldau_test(registry_node_test
-    SOURCES registry/replayer_test.cc registry/worker_test.cc registry/writer_test.cc
+    SOURCES registry/replayer_test.cc registry/throttle_test.cc registry/worker_test.cc registry/writer_test.cc
     DEPS broker)
 
 moldau_test(link_node_test

@@ -322,6 +322,16 @@ std::vector<Option> schema_registry() {
                "The name with which the schema registry's topic is created, at the first change. "
                "Set it if another registry uses _schemas. It has no effect afterwards.")
             .own(),
+        int64("schema.registry.max.bytes", 256 << 20,
+              "Maximum memory of the schema registry's versions and settings, which every broker "
+              "holds. Beyond it, this broker rejects new versions; stored ones are always loaded.")
+            .at_least(1)
+            .own(),
+        int64("schema.registry.subject.max.bytes", 32 << 20,
+              "Maximum memory of one subject's versions, including soft-deleted ones. Beyond it, "
+              "this broker rejects new versions of the subject.")
+            .at_least(1)
+            .own(),
         int32("schema.registry.max.connections", 1024,
               "Maximum number of connections to schema.registry.listener. Beyond it, the address "
               "with the most connections loses the one that has been idle for longest.")

@@ -69,8 +69,10 @@ void RegistrySession::get(const std::vector<std::string>& targets,
 void RegistrySession::parse(const std::vector<int32_t>& ids,
                             base::Function<void(ParsedSchemas)> done) const {
     std::vector<std::string> targets;
+    // The format needs READ on the references too, whose types a decoded record shows.
     for (const int32_t id : ids)
-        targets.push_back(registry::remote::id_path(id, registry::kDefaultContext));
+        targets.push_back(registry::remote::id_path(id, registry::kDefaultContext) +
+                          "?format=resolved");
     get(targets, [self = *this, ids, done = std::move(done)](const Responses& found) mutable {
         const auto all = std::make_shared<Gathering<ParsedSchemas>>(*self.shards_, ParsedSchemas(),
                                                                     std::move(done));

@@ -26,6 +26,7 @@ Scrape::Scrape(Observed observed)
     }
     logins = http_logins;
     authorizations = http_authorizations;
+    if (registry) throttled = registry->throttled;
     for (const auto& shard : shards) {
         for (const auto& p : shard->partitions) here.emplace(p.id, &p);
         traffic.add(shard->counters.all());

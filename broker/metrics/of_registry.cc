@@ -41,6 +41,10 @@ Section of_registry() {
              "Schema ids, of all contexts.", add_registry_figure<&Of::schemas>},
             {"moldau_schema_registry_schema_bytes", Kind::gauge, "bytes", none,
              "Size of the stored schemas.", add_registry_figure<&Of::schema_bytes>},
+            {"moldau_schema_registry_memory_bytes", Kind::gauge, "bytes", none,
+             "Estimated memory of the stored schemas, versions and settings. Registrations stop at "
+             "schema.registry.max.bytes.",
+             add_registry_figure<&Of::memory_bytes>},
             {"moldau_schema_registry_offset", Kind::gauge, "records", none,
              "How far this broker has replayed the registry's topic. A broker that stays below the "
              "others can't reach the topic's leader.",

@@ -5,6 +5,8 @@
 #include <map>
 #include <string_view>
 
+#include "broker/shard/counters.h"
+
 namespace broker::metrics {
 
 /// The state and the counters of a broker's schema registry.
@@ -21,12 +23,14 @@ struct RegistryFigures {
     std::map<std::string_view, std::array<uint64_t, kResults.size()>> requests{{kNoOperation, {}}};
     uint64_t failed_logins = 0;
     uint64_t denials = 0;
+    std::array<Throttling, rights::kQuotas> throttled;  // by rights::Quota
     uint64_t conflicts = 0;
     uint64_t stale_responses = 0;
     size_t waiting_jobs = 0;
     size_t subjects = 0;
     size_t schemas = 0;
     size_t schema_bytes = 0;
+    size_t memory_bytes = 0;
     int64_t offset = 0;
 };
 

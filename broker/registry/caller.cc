@@ -30,9 +30,9 @@ bool Caller::may(rights::Operation operation, std::string_view subject) const {
                .allowed;
 }
 
-std::optional<Caller::Denial> Caller::denial(const registry::api::Operation& operation) const {
+std::optional<Caller::Denial> Caller::denial(const registry::api::Right& right,
+                                             std::string_view action) const {
     const auto& authorizer = rules->authorizer;
-    const registry::api::Right& right = operation.right;
     if (!authorizer || right.resource == Resource::none) return std::nullopt;
     const bool on_subject = right.resource == Resource::subject;
     const auto type = on_subject ? rights::ResourceType::subject : rights::ResourceType::cluster;
@@ -51,7 +51,7 @@ std::optional<Caller::Denial> Caller::denial(const registry::api::Operation& ope
         .message = fmt::format("{} needs {}; {}", principal->name, needed,
                                by_acl ? "an ACL denies it" : remedy),
         .log_line = fmt::format("{} from {}: {} for the schema registry's {}, {}; {}",
-                                kafka::printable(principal->name), address, needed, operation.name,
+                                kafka::printable(principal->name), address, needed, action,
                                 kafka::printable(rights::to_string(decision)), remedy)};
 }
 
@@ -64,12 +64,29 @@ audit::Event Caller::event(const registry::api::Operation& operation,
                      .resource = operation.subject,
                      .outcome = outcome,
                      .details = {{"action", std::string(operation.name)}}};
-    if (!operation.item.empty()) out.details.emplace_back("version", operation.item);
-    if (const auto found = operation.query.find("permanent"); found != operation.query.end())
-        out.details.emplace_back(*found);
-    if (outcome == audit::Outcome::denied)
-        out.details.emplace_back("required", rights::name(operation.right.operation));
+    if (!operation.item.empty())
+        out.details.emplace_back(operation.subject.empty() ? "id" : "version", operation.item);
+    for (const char* parameter : {"permanent", "force", "recursive"}) {
+        if (const auto found = operation.query.find(parameter); found != operation.query.end())
+            out.details.emplace_back(*found);
+    }
     return out;
+}
+
+audit::Event Caller::denial_event(const registry::api::Operation& operation,
+                                  const registry::api::Right& missing) const {
+    audit::Event out = event(operation, audit::Outcome::denied);
+    if (missing.resource == Resource::subject && missing.subject != operation.subject) {
+        if (!operation.subject.empty()) out.details.emplace_back("referrer", operation.subject);
+        out.resource_type = "subject";
+        out.resource = missing.subject;
+    }
+    out.details.emplace_back("required", rights::name(missing.operation));
+    return out;
+}
+
+Throttle::Client Caller::quota_client() const {
+    return {*rules->image->quotas(), rights::user_of(principal->name)};
 }
 
 }  // namespace broker::schemas

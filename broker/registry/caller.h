@@ -6,7 +6,9 @@
 
 #include "broker/access/principal.h"
 #include "broker/audit/event.h"
+#include "broker/registry/throttle.h"
 #include "broker/settings.h"
+#include "broker/shard/fair_worker.h"
 #include "metadata/image.h"
 #include "registry/api/api.h"
 #include "security/rights/authorizer.h"
@@ -28,15 +30,21 @@ struct Caller {
     std::string address;  // numeric
 
     bool may(rights::Operation, std::string_view subject) const;
+    /// For taking turns with others.
+    std::string user() const { return user_for_turns(principal.get(), address); }
 
     struct Denial {
         std::string message;   // for the client
         std::string log_line;  // includes the deciding ACL, or the command that allows it
     };
-    /// Returns nullopt if the client has the right that the operation needs.
-    std::optional<Denial> denial(const registry::api::Operation&) const;
+    /// Returns nullopt if the client has the right. `action` is the operation's name.
+    std::optional<Denial> denial(const registry::api::Right&, std::string_view action) const;
 
     audit::Event event(const registry::api::Operation&, audit::Outcome) const;
+    audit::Event denial_event(const registry::api::Operation&,
+                              const registry::api::Right& missing) const;
+
+    Throttle::Client quota_client() const;
 };
 
 }  // namespace broker::schemas

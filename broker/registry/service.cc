@@ -1,7 +1,9 @@
 #include "broker/registry/service.h"
 
+#include <chrono>
 #include <utility>
 
+#include "config/view.h"
 #include "io/host.h"
 #include "io/run_on.h"
 #include "spdlog/spdlog.h"
@@ -27,6 +29,22 @@ api::Response store_error(const base::Status& status) {
                                "The schema registry is unavailable: " + base::message(status));
 }
 
+api::Response over_quota(const Throttle::Delay& delay) {
+    constexpr int too_many_requests = 42901;
+    return api::error_response(too_many_requests,
+                               fmt::format("The user has exceeded the quota {}. Try again in {} s.",
+                                           rights::name(delay.quota), delay.ms / 1000));
+}
+
+registry::Options registry_options(const Settings& settings) {
+    const config::ConfigView view(settings.static_configs);
+    registry::Options options;
+    options.max_subject_memory_bytes =
+        static_cast<size_t>(view.broker_int("schema.registry.subject.max.bytes"));
+    options.max_memory_bytes = static_cast<size_t>(view.broker_int("schema.registry.max.bytes"));
+    return options;
+}
+
 /// The start of a response: the id and version of a schema, the deleted versions, or the setting.
 std::string result_for_audit(std::string_view body) {
     constexpr size_t max_bytes = 200;
@@ -47,6 +65,7 @@ http::Response to_http(api::Response response) {
 Service::Service(const Settings& settings, io::Shard& home, Log& log,
                  std::shared_ptr<audit::Trail> trail)
     : settings_(settings),
+      options_(registry_options(settings)),
       home_(home),
       trail_(std::move(trail)),
       threads_(io::Shards::start(1, 1)),
@@ -55,6 +74,7 @@ Service::Service(const Settings& settings, io::Shard& home, Log& log,
           home, log, [this](base::Function<void()> work) { threads_->block(std::move(work)); },
           [this](const View& view, const auto& batches) { on_replayed(view, batches); }),
       writer_(home, log, replayer_.view(), io::wall_clock),
+      throttle_(settings.quota_windows),
       rules_(std::make_shared<const Rules>(settings, metadata::Image::empty())),
       view_(replayer_.view()) {}
 
@@ -82,6 +102,8 @@ void Service::stop() {
     io::run_on(home_, [this] {
         replayer_.stop();
         writer_.stop();
+        for (const Delayed& delayed : std::exchange(delayed_, {}))
+            respond(*delayed.request, store_error(not_serving()));
     });
     threads_->stop();
 }
@@ -135,9 +157,12 @@ void Service::handle(const http::Request& http, std::shared_ptr<const Principal>
         view = view_;
     }
     const api::Operation& operation = request->operation;
-    if (const auto denial = request->caller.denial(operation)) return deny(*request, *denial);
+    if (const auto denial = request->caller.denial(operation.right, operation.name))
+        return respond(*request, api::denial_response(operation.right, denial->message));
     if (operation.consistency == api::Consistency::none)
         return respond(*request, run(*request, *view.state, nullptr).response);
+    if (const Throttle::Delay delay = admit(*request); delay.ms > 0)
+        return run_after(std::move(request), delay);
     // Halfway through the first replay, an id may still have a schema that an import has replaced.
     if (operation.consistency != api::Consistency::cached || !view.loaded)
         return run_with_fallback(request);
@@ -151,17 +176,29 @@ void Service::handle(const http::Request& http, std::shared_ptr<const Principal>
     else on_outcome(run(*request, *view.state, nullptr));
 }
 
-void Service::deny(Request& request, const Caller::Denial& denial) {
-    std::optional<uint64_t> times;
+Throttle::Delay Service::admit(const Request& request) {
+    const Throttle::Client client = request.caller.quota_client();
+    const base::InstantMs now = io::monotonic_clock();
+    return request.operation.consistency == api::Consistency::write
+               ? throttle_.admit_write(client, request.operation.body.size(), now)
+               : throttle_.admit_read(client, now);
+}
+
+void Service::run_after(RequestPtr request, Throttle::Delay delay) {
     {
         const std::lock_guard lock(mutex_);
-        ++counters_.denials;
-        times = denials_.should_log(denial.log_line, io::monotonic_clock());
+        counters_.throttled.at(static_cast<size_t>(delay.quota))
+            .add({1, delay.is_rejection() ? 0 : static_cast<uint64_t>(delay.ms)});
     }
-    if (times) spdlog::info("authorization failed, {}", denial.log_line);
-    record(request.caller, request.caller.event(request.operation, audit::Outcome::denied));
-    constexpr int forbidden = 40301;
-    respond(request, api::error_response(forbidden, denial.message));
+    if (delay.is_rejection()) return respond(*request, over_quota(delay));
+    home_.post([this, request = std::move(request), delay] {
+        if (!serving_) return respond(*request, store_error(not_serving()));
+        const auto entry = delayed_.insert(delayed_.end(), {request, nullptr});
+        entry->timer = home_.after(std::chrono::milliseconds(delay.ms), [this, entry] {
+            run_with_fallback(entry->request);
+            delayed_.erase(entry);
+        });
+    });
 }
 
 void Service::run_when_current(RequestPtr request, Replayer::Fallback without_leader) {
@@ -206,7 +243,7 @@ void Service::run_off_shard(RequestPtr request, registry::Snapshot state, Writer
 }
 
 api::Outcome Service::run(const Request& request, const registry::State& state,
-                          registry::SchemaCache* cache) const {
+                          registry::SchemaCache* cache) {
     const Caller& caller = request.caller;
     api::Environment environment{.state = state,
                                  .options = options_,
@@ -217,7 +254,11 @@ api::Outcome Service::run(const Request& request, const registry::State& state,
         environment.allows = [&caller](rights::Operation operation, std::string_view subject) {
             return caller.may(operation, subject);
         };
-    return api::run(request.operation, environment);
+    const auto start = std::chrono::steady_clock::now();
+    api::Outcome outcome = api::run(request.operation, environment);
+    throttle_.charge_time(caller.quota_client(), std::chrono::steady_clock::now() - start,
+                          io::monotonic_clock());
+    return outcome;
 }
 
 void Service::run_on_worker(RequestPtr request, registry::Snapshot state, Writer::Done done) {
@@ -249,7 +290,7 @@ void Service::on_written(const RequestPtr& request, base::Result<api::Outcome> o
     api::Response response =
         outcome.ok() ? std::move(outcome->response) : store_error(outcome.status());
     // Serializers register their schemas at every start, which changes nothing.
-    if (!trail_ || (!changed && response.error_code == 0))
+    if (!trail_ || response.missing_right || (!changed && response.error_code == 0))
         return respond(*request, std::move(response));
 
     auto event = request->caller.event(request->operation, changed   ? audit::Outcome::succeeded
@@ -268,11 +309,28 @@ void Service::on_written(const RequestPtr& request, base::Result<api::Outcome> o
 }
 
 void Service::respond(Request& request, api::Response response) {
+    if (response.missing_right) report_denial(request, *response.missing_right);
+    if (response.error_code == 0 && request.operation.consistency != api::Consistency::write)
+        throttle_.charge_response(request.caller.quota_client(), response.body.size(),
+                                  io::monotonic_clock());
     {
         const std::lock_guard lock(mutex_);
         counters_.count_request(request.operation.name, response.status);
     }
     request.done(to_http(std::move(response)));
+}
+
+void Service::report_denial(const Request& request, const api::Right& missing) {
+    const auto denial = request.caller.denial(missing, request.operation.name);
+    CHECK(denial);  // a caller's rules never change
+    std::optional<uint64_t> times;
+    {
+        const std::lock_guard lock(mutex_);
+        ++counters_.denials;
+        times = denials_.should_log(denial->log_line, io::monotonic_clock());
+    }
+    if (times) spdlog::info("authorization failed, {}", denial->log_line);
+    record(request.caller, request.caller.denial_event(request.operation, missing));
 }
 
 void Service::record(const Caller& caller, audit::Event event) {
@@ -294,6 +352,7 @@ metrics::RegistryFigures Service::figures() const {
     out.subjects = counts.subjects;
     out.schemas = counts.schemas;
     out.schema_bytes = counts.bytes;
+    out.memory_bytes = counts.memory_bytes;
     out.offset = view_.end;
     out.conflicts = writer_.conflicts();
     out.waiting_jobs = waiting_jobs;

@@ -1,5 +1,6 @@
 #pragma once
 #include <atomic>
+#include <list>
 #include <memory>
 #include <mutex>
 
@@ -7,6 +8,7 @@
 #include "broker/metrics/registry_figures.h"
 #include "broker/registry/caller.h"
 #include "broker/registry/replayer.h"
+#include "broker/registry/throttle.h"
 #include "broker/registry/worker.h"
 #include "broker/registry/writer.h"
 #include "broker/schema_registry.h"
@@ -17,9 +19,10 @@ namespace broker::schemas {
 
 http::Response to_http(registry::api::Response);
 
-/// Authorizes the registry's requests, and runs each on a state that is recent enough for it. The
-/// replayer and the writer live on the `home` shard, which this must outlive; they leave all work
-/// that grows with a schema to two threads of their own.
+/// Authorizes and throttles the registry's requests, and runs each on a state that is recent enough
+/// for it. Every response leaves through respond(), which logs and audits the denials. The replayer
+/// and the writer live on the `home` shard, which this must outlive; they leave all work that grows
+/// with a schema to two threads of their own.
 class Service final : public SchemaRegistry {
   public:
     /// `trail` is null if auditing is off.
@@ -52,19 +55,24 @@ class Service final : public SchemaRegistry {
         base::Function<void(http::Response)> done;
     };
     using RequestPtr = std::shared_ptr<Request>;
+    struct Delayed {
+        RequestPtr request;
+        std::unique_ptr<io::Timer> timer;
+    };
 
     void on_replayed(const View&, const std::vector<BatchId>&);
-    void deny(Request&, const Caller::Denial&);
+    Throttle::Delay admit(const Request&);
+    void run_after(RequestPtr, Throttle::Delay);
     void run_when_current(RequestPtr, Replayer::Fallback without_leader = nullptr);
     void run_with_fallback(const RequestPtr&);
     void run_without_leader(const RequestPtr&, registry::Snapshot);
-    registry::api::Outcome run(const Request&, const registry::State&,
-                               registry::SchemaCache*) const;
+    registry::api::Outcome run(const Request&, const registry::State&, registry::SchemaCache*);
     void run_off_shard(RequestPtr, registry::Snapshot, Writer::Done);
     void run_on_worker(RequestPtr, registry::Snapshot, Writer::Done);
     void write(const RequestPtr&);
     void on_written(const RequestPtr&, base::Result<registry::api::Outcome>);
     void respond(Request&, registry::api::Response);
+    void report_denial(const Request&, const registry::api::Right& missing);
     void record(const Caller&, audit::Event);
 
     const Settings& settings_;
@@ -75,6 +83,8 @@ class Service final : public SchemaRegistry {
     Worker worker_;
     Replayer replayer_;
     Writer writer_;
+    Throttle throttle_;
+    std::list<Delayed> delayed_;  // on the home shard
     std::atomic<bool> serving_ = false;
     std::atomic<uint64_t> version_ = 0;
 

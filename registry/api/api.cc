@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "absl/strings/match.h"
+#include "base/check.h"
 #include "base/utf8.h"
 #include "io/http/target.h"
 #include "registry/api/handlers.h"
@@ -26,6 +27,9 @@ namespace {
 
 /// Messages quote parts of requests.
 constexpr size_t kMaxMessageBytes = size_t{32} << 10;
+
+/// Confluent's parameters that have no effect here. Ignoring one would give a wrong result.
+constexpr std::array kUnsupportedParameters = {"findTags", "ruleType"};
 
 Result get_root(const Call&) { return respond("{}"); }
 
@@ -157,6 +161,15 @@ std::optional<Error> set_subject(Operation& operation, http::PathParameters& par
     return std::nullopt;
 }
 
+/// It replaces any result, because a search that was cut short may have missed a version.
+Error too_slow(const base::TimeLimit& time) {
+    return {
+        ErrorCode::too_large,
+        fmt::format("The request takes more than {:g} s of CPU time. Simplify the schema, delete "
+                    "old versions, or use a level that is not transitive.",
+                    time.seconds())};
+}
+
 }  // namespace
 
 Response error_response(int error_code, std::string_view message) {
@@ -166,6 +179,12 @@ Response error_response(int error_code, std::string_view message) {
     out.number("error_code", error_code);
     out.text("message", base::utf8_prefix(base::to_utf8(message), kMaxMessageBytes));
     return {status, out.finish(), error_code};
+}
+
+Response denial_response(Right missing, std::string_view message) {
+    Response response = error_response(static_cast<int>(ErrorCode::forbidden), message);
+    response.missing_right = std::move(missing);
+    return response;
 }
 
 base::Expected<Operation, Response> route(http::Method method, std::string_view target,
@@ -212,9 +231,21 @@ base::Expected<Operation, Response> route(http::Method method, std::string_view 
 }
 
 Outcome run(const Operation& operation, const Environment& environment) {
-    Result result = operation.route->handler(Call(operation, environment));
-    if (!result) return {failure(result.error())};
-    return *std::move(result);
+    Access access(environment);
+    const Call call(operation, environment, access);
+    for (const char* name : kUnsupportedParameters) {
+        if (call.parameter(name).empty()) continue;
+        return {failure({ErrorCode::bad_request,
+                         fmt::format("The parameter '{}' is not supported. Leave it out.", name)})};
+    }
+    Result result = operation.route->handler(call);
+    if (environment.cache && environment.cache->time_limit().exceeded())
+        return {failure(too_slow(environment.cache->time_limit()))};
+    if (result) return *std::move(result);
+    const Error& error = result.error();
+    const std::optional<Right> missing = access.missing_right();
+    CHECK(missing.has_value() == (error.code == ErrorCode::forbidden)) << error.message;
+    return {missing ? denial_response(*missing, error.message) : failure(error)};
 }
 
 }  // namespace registry::api

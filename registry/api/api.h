@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,16 +21,6 @@ namespace registry::api {
 
 inline constexpr std::string_view kMediaType = "application/vnd.schemaregistry.v1+json";
 
-struct Response {
-    int status = 200;
-    std::string body;        // of type kMediaType
-    int error_code = 0;      // as in the body; 0 on success
-    std::string allow = {};  // with 405, for the Allow header
-};
-
-/// `{"error_code":40101,"message":"…"}`. The status is the first three digits of the code.
-Response error_response(int error_code, std::string_view message);
-
 struct Right {
     enum class Resource : uint8_t {
         none,      // any authenticated user; run() filters the result through Environment::allows
@@ -42,6 +33,19 @@ struct Right {
     rights::Operation operation = rights::Operation::describe;
     std::string subject = {};  // qualified
 };
+
+struct Response {
+    int status = 200;
+    std::string body;        // of type kMediaType
+    int error_code = 0;      // as in the body; 0 on success
+    std::string allow = {};  // with 405, for the Allow header
+    /// With 403, for the log and the audit trail. The body may keep its subject from the user.
+    std::optional<Right> missing_right = std::nullopt;
+};
+
+/// `{"error_code":40101,"message":"…"}`. The status is the first three digits of the code.
+Response error_response(int error_code, std::string_view message);
+Response denial_response(Right missing, std::string_view message);
 
 /// How recent the state must be. See also LagTolerance.
 enum class Consistency : uint8_t {
@@ -87,8 +91,8 @@ struct Environment {
     const Options& options;
     /// Of the calling thread. Only slow operations use it; for others it may be null.
     SchemaCache* cache = nullptr;
-    /// Whether the user has a right on a subject. Filters lists and look-ups by id, and guards
-    /// references. Called during run(). If unset, everything is allowed.
+    /// Whether the user has a right on a subject. Called during run(), through Access. If unset,
+    /// everything is allowed.
     std::function<bool(rights::Operation, std::string_view subject)> allows = nullptr;
     std::string_view cluster_id = {};
     std::string_view version = {};  // of the program

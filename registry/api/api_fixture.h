@@ -24,8 +24,8 @@ class ApiTest : public testing::Test {
     std::string send(http::Method method, std::string_view target, std::string body) {
         const auto operation = route(method, target, std::move(body));
         Outcome outcome{operation ? Response() : operation.error()};
-        const auto allows = [&](rights::Operation, std::string_view subject) {
-            return !hidden.contains(std::string(subject));
+        const auto allows = [&](rights::Operation right, std::string_view subject) {
+            return right != withheld && !hidden.contains(std::string(subject));
         };
         if (operation) {
             outcome = run(*operation, {state, options, operation->slow ? &cache : nullptr, allows,
@@ -92,7 +92,8 @@ class ApiTest : public testing::Test {
     Options options;
     SchemaCache cache;
     std::vector<Record> log;
-    std::set<std::string> hidden;  // subjects on which the user has no right
+    std::set<std::string> hidden;               // subjects on which the user has no right
+    std::optional<rights::Operation> withheld;  // on all subjects
     Response last;
     LagTolerance tolerance = LagTolerance::never;  // of `last`
 };

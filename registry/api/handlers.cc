@@ -55,6 +55,9 @@ bool Page::next() {
 
 Checked<std::string> formatted_text(const Call& call, const Version& version) {
     const std::string_view format = call.parameter("format");
+    if (format != "resolved" && format != "serialized") return version.schema->text;
+    if (auto error = call.access.require_references(version.subject, version.schema->references))
+        return *error;
     const SchemaType type = version.schema->type;
     const bool resolved = format == "resolved" && type == SchemaType::Avro;
     const bool serialized = format == "serialized" && type == SchemaType::Protobuf;

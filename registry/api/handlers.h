@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "registry/api/access.h"
 #include "registry/api/api.h"
 #include "registry/core/decision.h"
 #include "registry/core/json_writer.h"
@@ -14,8 +15,11 @@ namespace registry::api {
 /// An operation while it runs.
 class Call {
   public:
-    Call(const Operation& operation, const Environment& environment)
-        : operation(operation), environment(environment), state(environment.state) {}
+    Call(const Operation& operation, const Environment& environment, Access& access)
+        : operation(operation),
+          environment(environment),
+          state(environment.state),
+          access(access) {}
 
     /// Empty if the query doesn't have it.
     std::string_view parameter(const std::string& name) const;
@@ -26,13 +30,10 @@ class Call {
     /// The version in the path: a positive number, or kLatest.
     Checked<int32_t> version() const;
 
-    bool allows(rights::Operation right, std::string_view subject) const {
-        return !environment.allows || environment.allows(right, subject);
-    }
-
     const Operation& operation;
     const Environment& environment;
     const State& state;
+    Access& access;
 };
 
 /// A JSON array of the items that the parameters `offset` and `limit` select.
@@ -59,7 +60,8 @@ inline Result respond(std::string body, LagTolerance tolerance) {
     return Outcome{{.body = std::move(body)}, {}, tolerance};
 }
 
-/// A version's text, in the format that the parameter `format` requests.
+/// A version's text, in the format that the parameter `format` requests. A format needs READ on the
+/// version's references.
 Checked<std::string> formatted_text(const Call&, const Version&);
 /// `guid`, the attributes and `schema`. The client resolves references in `client_context`, so
 /// those of a version in another context are qualified.

@@ -11,14 +11,23 @@ namespace registry::api {
 
 namespace {
 
-/// Unless the user can read a version, whether there is one.
-Error unavailable(const Call& call, bool exists) {
-    if (!exists)
+/// `denied` is a version that has the schema, but that the user may not read; null if there is
+/// none.
+Error unavailable(const Call& call, const Version* denied) {
+    if (!denied)
         return {ErrorCode::schema_not_found,
                 fmt::format("Schema {} not found.", call.operation.item)};
-    return {ErrorCode::forbidden, fmt::format("Reading schema {} needs the READ permission on a "
-                                              "subject that has it.",
-                                              call.operation.item)};
+    return call.access.deny(
+        rights::Operation::read, denied->subject,
+        fmt::format("Reading schema {} needs the READ permission on a subject that has it.",
+                    call.operation.item));
+}
+
+/// Sets `denied` to the first version for which it returns false.
+bool may_read(const Call& call, const Version& version, const Version*& denied) {
+    if (call.access.allows(rights::Operation::read, version.subject)) return true;
+    if (!denied) denied = &version;
+    return false;
 }
 
 /// Deserializers send the topic's subject with an id. If that has no context, the same name in
@@ -49,19 +58,16 @@ LagTolerance lag_tolerance(const Call& call, int32_t id) {
 /// A version that has the id in the path, and that the user may read.
 Checked<const Version*> find_readable(const Call& call) {
     const std::optional<int32_t> id = parse_number(call.operation.item);
-    if (!id) return unavailable(call, false);
+    if (!id) return unavailable(call, nullptr);
     const std::string subject = qualify(call.parameter("subject")).value_or("");
-    bool exists = false;
-    const auto is_readable = [&](const Version& version) {
-        exists = true;
-        return call.allows(rights::Operation::read, version.subject);
-    };
+    const Version* denied = nullptr;
+    const auto is_readable = [&](const Version& v) { return may_read(call, v, denied); };
     const Version* version = find_by_subject(call.state, subject, *id);
     if (version && is_readable(*version)) return version;
     const std::string_view context = context_of(version ? version->subject : subject);
     version = call.state.find_by_id(context, *id, is_readable);
     if (version) return version;
-    return unavailable(call, exists);
+    return unavailable(call, denied);
 }
 
 /// The subjects and versions that have the id in the path, and that the user may see.
@@ -72,7 +78,7 @@ Checked<std::set<std::pair<std::string_view, int32_t>>> find_uses(const Call& ca
     const Deleted deleted = call.deleted();
     call.state.find_by_id(context_of((*found)->subject), (*found)->id, [&](const Version& version) {
         if (is_selected(version, deleted) &&
-            call.allows(rights::Operation::describe, version.subject))
+            call.access.allows(rights::Operation::describe, version.subject))
             uses.emplace(version.subject, version.number);
         return false;
     });
@@ -130,13 +136,11 @@ Result get_versions_by_id(const Call& call) {
 
 Result get_schema_by_guid(const Call& call) {
     const std::optional<Guid> guid = parse_guid(call.operation.item);
-    if (!guid) return unavailable(call, false);
-    bool exists = false;
-    const Version* version = call.state.find_by_guid(*guid, [&](const Version& candidate) {
-        exists = true;
-        return call.allows(rights::Operation::read, candidate.subject);
-    });
-    if (!version) return unavailable(call, exists);
+    if (!guid) return unavailable(call, nullptr);
+    const Version* denied = nullptr;
+    const Version* version =
+        call.state.find_by_guid(*guid, [&](const Version& v) { return may_read(call, v, denied); });
+    if (!version) return unavailable(call, denied);
     const auto text = formatted_text(call, *version);
     if (!text) return text.error();
     ObjectWriter out;

@@ -30,7 +30,7 @@ void visit_versions(const Call& call, std::string_view prefix, rights::Operation
             checked = v.subject;
             allowed = (everywhere || context_of(v.subject) == context) &&
                       name_in_context(v.subject).starts_with(start) &&
-                      call.allows(right, v.subject);
+                      call.access.allows(right, v.subject);
         }
         return allowed && visit(v);
     });
@@ -40,10 +40,11 @@ void visit_versions(const Call& call, std::string_view prefix, rights::Operation
 
 Result list_contexts(const Call& call) {
     const auto is_visible = [&](const Version& version) {
-        return call.allows(rights::Operation::describe, version.subject);
+        return call.access.allows(rights::Operation::describe, version.subject);
     };
     Page page(call);
     for (const std::string& context : call.state.contexts()) {
+        if (!context.starts_with(call.parameter("contextPrefix"))) continue;
         if (context != kDefaultContext &&
             !call.state.find_by_prefix(in_context(context, ""), is_visible))
             continue;
@@ -103,12 +104,11 @@ Result list_versions(const Call& call) {
 Result list_referrers(const Call& call) {
     const auto number = call.version();
     if (!number) return number.error();
-    const auto target = find_version(call.state, call.operation.subject, *number,
-                                     *number == kLatest ? Deleted::excluded : Deleted::included);
+    const auto target = find_referenced_version(call.state, call.operation.subject, *number);
     if (!target) return target.error();
     std::set<int32_t> ids;
     call.state.find_referrer(**target, [&](const Version& referrer) {
-        if (!referrer.deleted && call.allows(rights::Operation::describe, referrer.subject))
+        if (!referrer.deleted && call.access.allows(rights::Operation::describe, referrer.subject))
             ids.insert(referrer.id);
         return false;
     });

@@ -72,5 +72,11 @@ TEST_F(ListsTest, OmitSubjectsWithoutARightBeforePaging) {
     EXPECT_EQ(get("/contexts"), R"(["."])");
 }
 
+TEST_F(ApiTest, ListsTheContextsWithAPrefix) {
+    for (const char* subject : {":.eu:a", ":.europe:a", ":.us:a"}) add(subject, order(1));
+    EXPECT_EQ(get("/contexts?contextPrefix=.eu"), R"([".eu",".europe"])");
+    EXPECT_EQ(get("/contexts?contextPrefix=.eu&offset=1"), R"([".europe"])");
+}
+
 }  // namespace
 }  // namespace registry::api

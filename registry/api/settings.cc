@@ -12,13 +12,15 @@ namespace {
 
 /// Confluent's settings that have no effect here. Accepting one would promise that effect.
 constexpr std::array kUnsupportedSettings = {
-    "alias",          "compatibilityGroup", "defaultMetadata", "overrideMetadata",
-    "defaultRuleSet", "overrideRuleSet",    "validateFields"};
+    "alias",           "aliasForDeks",     "compatibilityGroup",
+    "defaultMetadata", "overrideMetadata", "defaultRuleSet",
+    "overrideRuleSet", "validateFields",   "validateRules"};
 
 Checked<Config> read_config(const Call& call) {
     ObjectReader body(call.operation.body);
     Config config{.normalize = body.boolean("normalize")};
     const auto level = body.text("compatibility");
+    const std::optional<bool> validates = body.boolean("validateNewSchemas");
     const std::string policy =
         absl::AsciiStrToUpper(std::string(body.text("compatibilityPolicy").value_or("")));
     if (!body.error().empty())
@@ -31,12 +33,16 @@ Checked<Config> read_config(const Call& call) {
             return Error{ErrorCode::invalid_config,
                          fmt::format("The setting '{}' is not supported. Leave it out.", key)};
     }
+    if (validates == false)
+        return Error{ErrorCode::invalid_config,
+                     "New schemas are always validated, so validateNewSchemas can't be false. "
+                     "Register an invalid schema in the mode IMPORT."};
     if (!policy.empty()) config.lenient = policy == "LENIENT";
     if (config.lenient == false && policy != "STRICT")
         return Error{ErrorCode::invalid_config,
                      "Invalid compatibilityPolicy. Use STRICT or LENIENT."};
     if (level) config.compatibility = compatibility_named(*level);
-    if ((level && !config.compatibility) || config == Config())
+    if ((level && !config.compatibility) || (config == Config() && !validates))
         return Error{ErrorCode::invalid_config,
                      R"(Invalid compatibility level. Set "compatibility" to NONE, BACKWARD, )"
                      "FORWARD, FULL, BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE or FULL_TRANSITIVE."};
@@ -120,7 +126,11 @@ Result put_mode(const Call& call) {
 }
 
 Result remove_mode(const Call& call) {
-    return respond_with_mode(delete_mode(call.state, call.operation.subject));
+    auto decision = delete_mode(call.state, call.operation.subject, call.flag("recursive"));
+    if (!decision) return decision.error();
+    ObjectWriter out;
+    if (const std::optional<Mode> mode = decision->result) out.text("mode", name(*mode));
+    return respond(out.finish(), std::move(decision->records));
 }
 
 }  // namespace registry::api

@@ -13,6 +13,55 @@ TEST_F(ApiTest, InheritsConfigsWithinAContext) {
     EXPECT_EQ(get("/config/:.eu:a?defaultToGlobal=true"), R"({"compatibilityLevel":"NONE"})");
 }
 
+TEST_F(ApiTest, EveryContextInheritsTheConfigOfTheGlobalScope) {
+    put("/config/:.__GLOBAL:", R"({"compatibility":"FULL","normalize":true})");
+    put("/config", R"({"compatibility":"NONE"})");
+    put("/config/:.us:", R"({"normalize":false})");
+    const auto in_effect = [this](const std::string& scope) {
+        return get("/config/" + scope + "?defaultToGlobal=true");
+    };
+    EXPECT_EQ(in_effect("a"), R"({"normalize":true,"compatibilityLevel":"NONE"})");
+    EXPECT_EQ(in_effect(":.eu:a"), R"({"normalize":true,"compatibilityLevel":"FULL"})");
+    EXPECT_EQ(in_effect(":.us:a"), R"({"normalize":false,"compatibilityLevel":"FULL"})");
+    add(":.eu:a", R"("int")");
+    EXPECT_EQ(add(":.eu:a", R"("long")"), "40901");
+}
+
+TEST_F(ApiTest, EveryContextInheritsTheModeOfTheGlobalScope) {
+    put("/mode/:.__GLOBAL:", R"({"mode":"READONLY"})");
+    for (const char* subject : {"a", ":.eu:a"}) {
+        EXPECT_EQ(add(subject, order(1)), "42205");
+        EXPECT_THAT(last.body, HasSubstr("Set the mode of the global scope ':.__GLOBAL:'"));
+    }
+    put("/mode/:.eu:", R"({"mode":"READWRITE"})");
+    EXPECT_EQ(add(":.eu:a", order(1)), "id 1 version 1");
+    EXPECT_EQ(put("/mode/:.__GLOBAL:", R"({"mode":"IMPORT"})"), "42205");
+    put("/mode/:.__GLOBAL:", R"({"mode":"READONLY_OVERRIDE"})");
+    EXPECT_EQ(add(":.eu:a", order(2)), "42205");
+}
+
+TEST_F(ApiTest, DeletesTheModesOfAContextsSubjectsOnRequest) {
+    const std::string mode = R"({"mode":"READONLY"})";
+    for (const std::string scope : {"a", ":.eu:", ":.eu:a", ":.eu:b", ":.europe:a", ":.us:a"})
+        put("/mode/" + scope, mode);
+    EXPECT_EQ(del("/mode/:.eu:?recursive=false"), mode);
+    EXPECT_EQ(get("/mode/:.eu:a"), mode);
+    EXPECT_EQ(del("/mode/:.eu:?recursive=true"), "{}");
+    EXPECT_EQ(del("/mode?recursive=true"), R"({"mode":"READWRITE"})");
+    compact_and_reload();
+    for (const std::string scope : {"a", ":.eu:a", ":.eu:b"})
+        EXPECT_EQ(get("/mode/" + scope), "40409") << scope;
+    EXPECT_EQ(get("/mode/:.europe:a"), mode);
+    del("/mode/:.__GLOBAL:?recursive=true");
+    EXPECT_EQ(get("/mode/:.us:a"), "40409");
+}
+
+TEST_F(ApiTest, NewSchemasAreAlwaysValidated) {
+    EXPECT_EQ(put("/config", R"({"validateNewSchemas":true})"), "{}");
+    EXPECT_EQ(put("/config", R"({"compatibility":"FULL","validateNewSchemas":false})"), "42203");
+    EXPECT_TRUE(log.empty());
+}
+
 TEST_F(ApiTest, MergesAndDeletesConfigs) {
     put("/config/a", R"({"compatibility":"NONE","alias":null,"validateFields":false,"other":1})");
     EXPECT_EQ(put("/config/a", R"({"normalize":true,"compatibilityPolicy":"LENIENT"})"),

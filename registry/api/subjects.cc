@@ -3,19 +3,27 @@
 #include <algorithm>
 
 #include "registry/api/handlers.h"
+#include "registry/core/annotations.h"
 #include "registry/core/compatibility.h"
 #include "registry/core/deletion.h"
 #include "registry/core/json_reader.h"
 #include "registry/core/registration.h"
-#include "registry/core/subject.h"
 
 namespace registry::api {
 
 namespace {
 
+/// Members of a registration that would change the schema's tags.
+constexpr std::array kUnsupportedMembers = {"schemaTagsToAdd", "schemaTagsToRemove",
+                                            "propagateSchemaTags"};
+
 Workspace workspace(const Call& call) {
     CHECK(call.environment.cache);
-    return {call.state, call.environment.options, *call.environment.cache};
+    Workspace work{call.state, call.environment.options, *call.environment.cache};
+    work.check_references = [&call](const Version& version) {
+        return call.access.require_references(version.subject, version.schema->references);
+    };
+    return work;
 }
 
 /// Clients send 0 or -1 for "none".
@@ -23,7 +31,8 @@ std::optional<int32_t> if_positive(std::optional<int32_t> number) {
     return number > 0 ? number : std::nullopt;
 }
 
-Checked<Submission> read_submission(const Call& call) {
+/// The text may be empty.
+Checked<Submission> read_body(const Call& call) {
     ObjectReader body(call.operation.body);
     const std::string_view type_text = body.text("schemaType").value_or("");
     Submission submission{.subject = call.operation.subject,
@@ -39,23 +48,70 @@ Checked<Submission> read_submission(const Call& call) {
                      fmt::format(R"(Invalid body: {}. Send {{"schema": "…"}}, with the schema as )"
                                  "a JSON string.",
                                  body.error())};
-    if (submission.content.text.empty())
-        return Error{ErrorCode::invalid_schema,
-                     R"(Empty schema. Send {"schema": "…"}, with the schema as a JSON string.)"};
+    for (const char* key : kUnsupportedMembers) {
+        if (body.is_set(key))
+            return Error{ErrorCode::invalid_schema,
+                         fmt::format("'{}' is not supported. Write the tags into the schema or its "
+                                     "metadata.",
+                                     key)};
+    }
     const auto type = type_text.empty() ? SchemaType::Avro : type_named(type_text);
     if (!type)
         return Error{
             ErrorCode::invalid_schema,
             fmt::format("Invalid schemaType '{}'. Use AVRO, PROTOBUF or JSON.", type_text)};
     submission.content.type = *type;
-    // A reference would reveal its target, in messages and with format=resolved.
-    for (const Reference& reference : submission.content.references) {
-        const std::string target = referenced_subject(submission.subject, reference.subject);
-        if (!call.allows(rights::Operation::read, target))
-            return Error{ErrorCode::forbidden,
-                         fmt::format("A reference to subject '{}' needs the READ permission on it.",
-                                     target)};
+    return submission;
+}
+
+std::optional<Error> check_submission(const Call& call, const Submission& submission) {
+    if (submission.content.text.empty())
+        return Error{ErrorCode::invalid_schema,
+                     R"(Empty schema. Send {"schema": "…"}, with the schema as a JSON string.)"};
+    const std::vector<Reference>& references = submission.content.references;
+    const size_t max_references = call.environment.options.limits.max_references;
+    if (references.size() > max_references)
+        return Error{ErrorCode::too_large,
+                     fmt::format("Invalid schema: it has {} references, and the limit is {}.",
+                                 references.size(), max_references)};
+    return call.access.require_references(submission.subject, references);
+}
+
+Checked<Submission> read_submission(const Call& call) {
+    auto submission = read_body(call);
+    if (!submission) return submission;
+    if (auto error = check_submission(call, *submission)) return *error;
+    return submission;
+}
+
+/// Annotations without a text are for the schema of the latest version.
+std::optional<Error> inherit_text(const Call& call, Submission& submission) {
+    StoredSchema& content = submission.content;
+    if (!content.text.empty() || !has_annotations(content)) return std::nullopt;
+    if (auto error = call.access.require(rights::Operation::read, submission.subject,
+                                         "Registering without a schema text"))
+        return error;
+    const auto latest = find_version(call.state, submission.subject, kLatest, Deleted::excluded);
+    if (!latest) return std::nullopt;
+    const StoredSchema& previous = *(*latest)->schema;
+    content.type = previous.type;
+    content.text = previous.text;
+    content.references = previous.references;
+    return std::nullopt;
+}
+
+Checked<Submission> read_registration(const Call& call) {
+    auto submission = read_body(call);
+    if (!submission) return submission;
+    submission->force = call.flag("force");
+    // It has the effect of the level NONE.
+    if (submission->force) {
+        if (auto error = call.access.require(rights::Operation::alter_configs, submission->subject,
+                                             "Registering with force=true"))
+            return *error;
     }
+    if (auto error = inherit_text(call, *submission)) return *error;
+    if (auto error = check_submission(call, *submission)) return *error;
     return submission;
 }
 
@@ -152,7 +208,7 @@ Result get_by_metadata(const Call& call) {
 }
 
 Result post_version(const Call& call) {
-    const auto submission = read_submission(call);
+    const auto submission = read_registration(call);
     if (!submission) return submission.error();
     auto decision = register_schema(workspace(call), *submission);
     if (!decision) return decision.error();

@@ -255,6 +255,22 @@ TEST_F(ApiTest, FindsASchemaWhoseReferencesAreWrittenInline) {
     EXPECT_EQ(add("cart", get("/schemas/ids/2/schema?format=resolved")), "id 2 version 1");
 }
 
+TEST_F(ApiTest, NormalizesASchemaWhoseReferencesAreWrittenInline) {
+    const auto cart = [](std::string_view item) {
+        return R"({"type":"record","name":"Cart","fields":[{"name":"item","type":)" +
+               std::string(item) +
+               R"(},{"name":"sum","type":{"type":"bytes","scale":2,"precision":9,)"
+               R"("logicalType":"decimal"}}]})";
+    };
+    const std::string item = R"({"type":"fixed","name":"Item","size":1,"z":1,"a":2})";
+    add("item", item);
+    post("/subjects/cart/versions?normalize=true", cart(R"("Item")"), kItemReference);
+    EXPECT_EQ(find("cart?normalize=true", cart(item)), "id 2 version 1");
+    EXPECT_EQ(id_and_version(post("/subjects/cart/versions?normalize=true", cart(item))),
+              "id 2 version 1");
+    EXPECT_EQ(find("cart?normalize=true", cart(kItem)), "40403");
+}
+
 TEST_F(ApiTest, DistinguishesEqualTextsByTheirReferences) {
     put("/config", R"({"compatibility":"NONE"})");
     add("item", kItem);
@@ -288,11 +304,62 @@ TEST_F(ApiTest, RefusesARegistrationBeyondEachLimit) {
     expect({.max_record_bytes = 100}, "a", "42209");
     expect({.max_versions_per_subject = 2}, "a", "42205");
     expect({.max_versions = 2}, "b", "42205");
-    expect({.max_stored_bytes = 200}, "b", "42205");
+    expect({.max_subject_memory_bytes = 1500}, "a", "42205");
+    EXPECT_THAT(last.body, HasSubstr("schema.registry.subject.max.bytes"));
+    expect({.max_memory_bytes = 1500}, "b", "42205");
+    EXPECT_THAT(last.body, HasSubstr("schema.registry.max.bytes"));
     expect({.max_contexts = 1}, ":.eu:a", "42205");
     expect({.max_subject_settings = 1}, "b", "42205");
     EXPECT_EQ(put("/config/b", R"({"compatibility":"NONE"})"), "42205");
     expect({}, "a", "id 3 version 3");
+}
+
+TEST_F(ApiTest, AFullSubjectStopsNeitherOthersNorItsOwnProducers) {
+    options.max_subject_memory_bytes = 1000;
+    add("a", order(1));
+    EXPECT_EQ(add("a", order(2)), "42205");
+    EXPECT_EQ(add("a", order(1)), "id 1 version 1");
+    EXPECT_EQ(add("b", order(2)), "id 2 version 1");
+    del("/subjects/a");
+    EXPECT_EQ(add("a", order(2)), "42205");
+    del("/subjects/a?permanent=true");
+    EXPECT_EQ(add("a", order(2)), "id 2 version 2");
+}
+
+TEST_F(ApiTest, CountsTheMemoryOfVersionsThatShareASchemaAndOfSettings) {
+    const auto growth = [this](const auto& change) {
+        const auto before = static_cast<int64_t>(state.counts().memory_bytes);
+        change();
+        return static_cast<int64_t>(state.counts().memory_bytes) - before;
+    };
+    const std::string name(700, 'n');
+    add("item", kItem);
+    add("cart", kCart, kItemReference);
+    EXPECT_GT(growth([&] { put("/config/" + name, R"({"compatibility":"NONE"})"); }), 700);
+    const int64_t version = growth([&] { add(name, kCart, kItemReference); });
+    EXPECT_GT(version, 700);
+    EXPECT_EQ(growth([&] { del("/subjects/" + name); }), 0);
+    EXPECT_EQ(growth([&] { del("/subjects/" + name + "?permanent=true"); }), -version);
+
+    options.max_memory_bytes = 1;
+    EXPECT_EQ(put("/config/other", R"({"compatibility":"NONE"})"), "42205");
+    EXPECT_EQ(put("/mode/:.__GLOBAL:", R"({"mode":"READONLY"})"), R"({"mode":"READONLY"})");
+}
+
+TEST_F(ApiTest, ForceSkipsOnlyTheCompatibilityCheck) {
+    add("a", R"("int")");
+    EXPECT_EQ(post("/subjects/a/versions?force=false", R"("string")"), "40901");
+    EXPECT_EQ(post("/subjects/a/versions?force=true", R"("integer")"), "42201");
+    EXPECT_EQ(id_and_version(post("/subjects/a/versions?force=true", R"("string")")),
+              "id 2 version 2");
+}
+
+TEST_F(ApiTest, RefusesTagsAndFiltersThatItWouldIgnore) {
+    EXPECT_EQ(add("a", order(1), R"("schemaTagsToAdd":[{"tags":["PII"]}])"), "42201");
+    EXPECT_EQ(add("a", order(1), R"("schemaTagsToAdd":[],"propagateSchemaTags":false)"),
+              "id 1 version 1");
+    EXPECT_EQ(get("/schemas?ruleType=CEL"), "400");
+    EXPECT_EQ(get("/schemas/ids/1?findTags=PII"), "400");
 }
 
 TEST_F(ApiTest, OnlyAnExistingVersionIsServedWithoutALeader) {
@@ -357,9 +424,19 @@ TEST_F(ApiTest, FindsTheLatestVersionWithMetadataProperties) {
     EXPECT_EQ(latest_with("key=major&value=1"), "42209");
 }
 
+TEST_F(ApiTest, ARequestThatRunsOutOfTimeFailsInsteadOfMissingAVersion) {
+    add("a", order(1));
+    cache = SchemaCache();
+    cache.time_limit() = base::TimeLimit([now = 0.0]() mutable { return now += 4; }, 3);
+    EXPECT_EQ(find("a", order(2)), "42209");
+    EXPECT_EQ(add("a", order(2)), "42209");
+    EXPECT_THAT(last.body, HasSubstr("more than 3 s of CPU time"));
+    EXPECT_EQ(log.size(), 1U);
+}
+
 TEST_F(ApiTest, ALookUpNamesTheVersionThatDiffersOnlyInMetadata) {
     add("a", order(1), R"("metadata":{"properties":{"major":"1"}})");
-    add("a", order(2));
+    add("a", order(2), R"("metadata":{"properties":{"major":"2"}})");
     EXPECT_EQ(find("a", order(1)), "40403");
     EXPECT_THAT(last.body, HasSubstr("Version 1 differs only in its metadata"));
     EXPECT_EQ(find("a", order(3)), "40403");

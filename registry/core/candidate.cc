@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "registry/core/annotations.h"
 #include "registry/core/guid.h"
 #include "registry/core/settings.h"
 #include "registry/core/subject.h"
@@ -31,9 +32,8 @@ Error missing_reference(const Reference& reference) {
 std::optional<Error> pin_references(const State& state, std::string_view subject,
                                     std::vector<Reference>& references) {
     for (Reference& reference : references) {
-        const auto target =
-            find_version(state, referenced_subject(subject, reference.subject), reference.version,
-                         reference.version == kLatest ? Deleted::excluded : Deleted::included);
+        const auto target = find_referenced_version(
+            state, referenced_subject(subject, reference.subject), reference.version);
         if (!target) return missing_reference(reference);
         reference.version = (*target)->number;
     }
@@ -49,9 +49,20 @@ std::vector<Reference> normalized(std::vector<Reference> references) {
     return references;
 }
 
-bool same_annotations(const StoredSchema& a, const StoredSchema& b) {
-    return compute_guid({.metadata = a.metadata, .rule_set = a.rule_set}) ==
-           compute_guid({.metadata = b.metadata, .rule_set = b.rule_set});
+bool same_annotations(const Version& version, const Candidate& candidate) {
+    return version.schema->annotations == candidate.canonical.annotations &&
+           candidate.version_property.value_or(version.number) == version.number;
+}
+
+/// Call after the texts or the annotations have changed.
+void update_digests(Candidate& candidate) {
+    StoredSchema& sent = candidate.as_sent;
+    StoredSchema& canonical = candidate.canonical;
+    canonical.annotations = sent.annotations = digest_annotations(sent);
+    sent.guid = compute_guid(sent);
+    const bool is_canonical =
+        sent.text == canonical.text && sent.references == canonical.references;
+    canonical.guid = is_canonical ? sent.guid : compute_guid(canonical);
 }
 
 /// People register a .proto file, and serializers then send its descriptor, or a text printed from
@@ -63,28 +74,33 @@ bool ignores_order(const Candidate& candidate) {
 /// Recognizes the candidate in stored schemas whose text differs.
 class Equivalence {
   public:
-    explicit Equivalence(const Candidate& candidate)
-        : candidate_(candidate),
+    Equivalence(const Candidate& candidate, const Limits& limits)
+        : limits_(limits),
           normalize_(ignores_order(candidate)),
           text_(normalize_ ? candidate.parsed->normalized_text() : candidate.canonical.text),
           references_(ordered(candidate.canonical.references)) {}
 
     bool matches(const StoredSchema& stored, const Schema& parsed) const {
-        if (!candidate_.any_annotations && !same_annotations(stored, candidate_.canonical))
-            return false;
         // Without references, the candidate has them inline (Avro) or built in (Protobuf).
         if (!references_.empty() && ordered(stored.references) != references_) return false;
         if (references_.empty() && !stored.references.empty() && stored.type == SchemaType::Avro)
-            return parsed.resolved_text() == candidate_.parsed->canonical_text();
+            return matches_inline(parsed.resolved_text());
         return (normalize_ ? parsed.normalized_text() : parsed.canonical_text()) == text_;
     }
 
   private:
+    bool matches_inline(const std::string& resolved) const {
+        if (!normalize_) return resolved == text_;
+        const auto whole =
+            parse_schema(SchemaType::Avro, {resolved, {}, Strictness::Stored}, limits_);
+        return whole.ok() && (*whole)->normalized_text() == text_;
+    }
+
     std::vector<Reference> ordered(const std::vector<Reference>& references) const {
         return normalize_ ? normalized(references) : references;
     }
 
-    const Candidate& candidate_;
+    const Limits& limits_;
     bool normalize_;
     std::string text_;
     std::vector<Reference> references_;
@@ -102,9 +118,11 @@ struct Match {
 /// `versions` is in descending order.
 Match find_equivalent(const Workspace& work, const Candidate& candidate,
                       std::vector<const Version*> versions) {
+    if (!candidate.any_annotations)
+        std::erase_if(versions, [&](const Version* v) { return !same_annotations(*v, candidate); });
     if (versions.empty()) return {};
     versions.resize(std::min(versions.size(), kMaxEquivalenceVersions));
-    const Equivalence equivalence(candidate);
+    const Equivalence equivalence(candidate, work.options.limits);
     Match best;
     size_t bytes = 0;
     for (const Version* version : versions) {
@@ -169,8 +187,12 @@ Names inherited_names(const Workspace& work, const Candidate& candidate) {
     return names;
 }
 
-bool has_annotations(const StoredSchema& schema) {
-    return !schema.metadata.empty() || !schema.rule_set.empty();
+/// Prefers a version that is not deleted.
+Match find_for_look_up(const Workspace& work, const Candidate& candidate, Deleted deleted) {
+    const Match live = find_best(work, candidate, Deleted::excluded);
+    if (is_usable(live) || deleted == Deleted::excluded) return live;
+    const Match among_deleted = find_best(work, candidate, Deleted::only);
+    return among_deleted.is_better_than(live) ? among_deleted : live;
 }
 
 /// Why a look-up has found nothing.
@@ -204,10 +226,6 @@ Checked<Candidate> parse_candidate(const Workspace& work, const Submission& subm
     const Limits& limits = work.options.limits;
     Candidate candidate{.subject = submission.subject, .as_sent = submission.content};
     StoredSchema& sent = candidate.as_sent;
-    if (sent.references.size() > limits.max_references)
-        return Error{ErrorCode::too_large,
-                     fmt::format("Invalid schema: it has {} references, and the limit is {}.",
-                                 sent.references.size(), limits.max_references)};
     if (auto error = pin_references(work.state, candidate.subject, sent.references)) return *error;
     auto references = resolve_references(work.state, candidate.subject, sent.references, limits);
     if (!references.ok()) return schema_error("Invalid schema", references.status());
@@ -216,7 +234,7 @@ Checked<Candidate> parse_candidate(const Workspace& work, const Submission& subm
         parse_schema(sent.type, {sent.text, candidate.references, Strictness::Stored}, limits);
     if (!parsed.ok()) return schema_error("Invalid schema", parsed.status());
     candidate.parsed = *std::move(parsed);
-    sent.guid = compute_guid(sent);
+    candidate.version_property = version_property(sent.metadata);
 
     const Config config = effective_config(work.state, work.options, candidate.subject);
     candidate.normalize = submission.normalize || config.normalize.value_or(false);
@@ -235,8 +253,24 @@ Checked<Candidate> parse_candidate(const Workspace& work, const Submission& subm
         candidate.parsed = *std::move(renumbered);
     }
     if (candidate.normalize) canonical.references = normalized(sent.references);
-    canonical.guid = compute_guid(canonical);
+    update_digests(candidate);
     return candidate;
+}
+
+bool inherit_annotations(const State& state, Candidate& candidate) {
+    const auto latest = find_version(state, candidate.subject, kLatest, Deleted::excluded);
+    if (!latest) return false;
+    const StoredSchema& previous = *(*latest)->schema;
+    StoredSchema& sent = candidate.as_sent;
+    const bool metadata = sent.metadata.empty() && !previous.metadata.empty();
+    const bool rules = sent.rule_set.empty() && !previous.rule_set.empty();
+    if (!metadata && !rules) return false;
+    if (metadata)
+        candidate.canonical.metadata = sent.metadata = with_version_property(
+            previous.metadata, int64_t{state.highest_version(candidate.subject)} + 1);
+    if (rules) candidate.canonical.rule_set = sent.rule_set = previous.rule_set;
+    update_digests(candidate);
+    return true;
 }
 
 std::optional<Error> check_new_schema(const Workspace& work, const Candidate& candidate) {
@@ -262,12 +296,12 @@ Checked<const Version*> look_up(const Workspace& work, const Submission& submiss
                                 Deleted deleted) {
     if (select_versions(work.state, submission.subject, deleted).empty())
         return subject_not_found(submission.subject);
-    const auto candidate = parse_candidate(work, submission);
+    auto candidate = parse_candidate(work, submission);
     if (!candidate) return candidate.error();
-    Match match = find_best(work, *candidate, Deleted::excluded);
-    if (!is_usable(match) && deleted != Deleted::excluded) {
-        const Match among_deleted = find_best(work, *candidate, Deleted::only);
-        if (among_deleted.is_better_than(match)) match = among_deleted;
+    Match match = find_for_look_up(work, *candidate, deleted);
+    if (!is_usable(match) && inherit_annotations(work.state, *candidate)) {
+        const Match inherited = find_for_look_up(work, *candidate, deleted);
+        if (inherited.is_better_than(match)) match = inherited;
     }
     if (is_usable(match)) return match.version;
     if (match.version) return conflicting_indexes(*match.version);

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,15 +18,18 @@ struct Workspace {
     const State& state;
     const Options& options;
     SchemaCache& cache;
+    /// Fails unless the user may learn all that a version refers to. If unset, they may.
+    std::function<std::optional<Error>(const Version&)> check_references = nullptr;
 };
 
 /// A schema as a client sends it, to register it, look it up or check it.
 struct Submission {
     std::string subject;
-    StoredSchema content;  // without a GUID; references may be to kLatest
+    StoredSchema content;  // without digests; at most Limits::max_references, perhaps to kLatest
     bool normalize = false;
     std::optional<int32_t> id;
     std::optional<int32_t> version;
+    bool force = false;  // register it without a compatibility check
 };
 
 /// A parsed submission.
@@ -39,12 +43,18 @@ struct Candidate {
     bool renumbered = false;
     /// Whether it equals a schema with other metadata or rules. Only to explain a miss.
     bool any_annotations = false;
+    /// The `confluent:version` that the client sent. No other version equals it.
+    std::optional<int32_t> version_property = std::nullopt;
     std::vector<ResolvedReference> references;
     SchemaPtr parsed;  // as Strictness::Stored, with the sender's message indexes
 };
 
 /// It accepts whatever a stored schema may be, so that clients can find an imported one.
 Checked<Candidate> parse_candidate(const Workspace&, const Submission&);
+
+/// Gives the candidate the metadata and the rules of the subject's latest version, each unless it
+/// has its own. Returns whether it has changed.
+bool inherit_annotations(const State&, Candidate&);
 
 /// The further checks for a schema that is not stored yet: its references are not soft-deleted, and
 /// it parses as Strictness::New, apart from names that earlier versions of its subject have.
@@ -55,6 +65,7 @@ std::optional<Error> check_new_schema(const Workspace&, const Candidate&);
 const Version* find_registered(const Workspace&, const Candidate&, Deleted);
 
 /// Fails with subject_not_found or schema_not_found. Prefers a version that is not deleted.
+/// Without a match, it tries again with inherited annotations, as a registration does.
 /// Never returns one with which the sender's records would be decoded as another type.
 Checked<const Version*> look_up(const Workspace&, const Submission&, Deleted);
 

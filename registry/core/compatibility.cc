@@ -58,6 +58,9 @@ Checked<Findings> compare_with(const Workspace& work, const Candidate& candidate
     Budget budget(work.options.max_comparison_steps);
     size_t bytes = 0;
     for (const Version* version : versions) {
+        // Findings and errors quote the types that the version refers to.
+        if (auto error = work.check_references ? work.check_references(*version) : std::nullopt)
+            return *error;
         const std::string failure =
             fmt::format("Cannot compare the schema with version {}", version->number);
         const auto old = work.cache.parse(work.state, *version);

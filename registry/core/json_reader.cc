@@ -114,7 +114,11 @@ std::string ObjectReader::object_text(std::string_view key) {
     const bj::value* value = member(key, bj::kind::object, "an object");
     if (!value) return "";
     bj::value copy = *value;
-    if (quote_integers(copy)) return bj::serialize(copy);
+    if (quote_integers(copy)) {
+        std::string text = bj::serialize(copy);
+        text.shrink_to_fit();  // the state keeps it
+        return text;
+    }
     fail("a number in \"" + std::string(key) + "\" must be written as a string");
     return "";
 }
@@ -124,6 +128,7 @@ bool ObjectReader::is_set(std::string_view key) const {
     if (!value) return false;
     if (value->is_string()) return !value->get_string().empty();
     if (value->is_object()) return !value->get_object().empty();
+    if (value->is_array()) return !value->get_array().empty();
     return !value->is_bool() || value->get_bool();
 }
 

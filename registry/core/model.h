@@ -33,6 +33,8 @@ struct StoredSchema {
     std::vector<Reference> references;
     std::string metadata;  // a JSON object, or empty
     std::string rule_set;  // a JSON object, or empty
+    /// Equal for equal metadata and rules, apart from `confluent:version`; see annotations.h.
+    Guid annotations = {};
 };
 using StoredSchemaPtr = std::shared_ptr<const StoredSchema>;
 
@@ -47,6 +49,12 @@ struct Version {
     bool deleted = false;  // softly: the id still resolves
     StoredSchemaPtr schema;
 };
+
+/// Of its text, references, metadata and rules.
+size_t text_bytes(const StoredSchema&);
+/// Estimates of the memory in a State. Versions with one id share their schema.
+size_t schema_memory(const StoredSchema&);
+size_t version_memory(const Version&);  // without its schema
 
 enum class Compatibility : uint8_t {
     none,
@@ -64,7 +72,7 @@ std::optional<Compatibility> compatibility_named(std::string_view);
 enum class Mode : uint8_t {
     read_write,
     read_only,
-    read_only_override,  // like read_only; as the global mode, it overrides those of subjects
+    read_only_override,  // like read_only; it also overrides the modes of narrower scopes
     import,
 };
 /// Confluent's spelling: "READWRITE". Parsing ignores case.
@@ -98,10 +106,11 @@ struct Options {
     size_t max_compared_bytes = size_t{16} << 20;
     /// Key and value. Must be less than the `max.message.bytes` of `_schemas`.
     size_t max_record_bytes = 1'000'000;
-    /// These three count soft-deleted versions too.
+    /// These four count soft-deleted versions too.
     size_t max_versions_per_subject = 10'000;
     size_t max_versions = 1'000'000;
-    size_t max_stored_bytes = size_t{1} << 30;
+    size_t max_subject_memory_bytes = size_t{32} << 20;  // schema.registry.subject.max.bytes
+    size_t max_memory_bytes = size_t{256} << 20;         // schema.registry.max.bytes
     /// Subjects that have a config or a mode, or once had a version or one of these removed.
     size_t max_subject_settings = 1'000'000;
     size_t max_contexts = 1000;

@@ -4,6 +4,7 @@
 #include <boost/json/monotonic_resource.hpp>
 
 #include "absl/strings/escaping.h"
+#include "registry/core/annotations.h"
 #include "registry/core/guid.h"
 #include "registry/core/json_reader.h"
 #include "registry/core/subject.h"
@@ -53,6 +54,7 @@ Version read_version(ObjectReader& value, std::string subject, int32_t number) {
                         .metadata = value.object_text("metadata"),
                         .rule_set = value.object_text("ruleSet")};
     schema.guid = stored_guid(value, schema);
+    schema.annotations = digest_annotations(schema);
     return {std::move(subject), number, id, value.boolean("deleted").value_or(false),
             std::make_shared<const StoredSchema>(std::move(schema))};
 }
@@ -151,7 +153,7 @@ Record encode(const Version& version) {
     ObjectWriter value;
     value.text("subject", version.subject).number("version", version.number);
     value.number("id", version.id);
-    if (!schema.metadata.empty() || !schema.rule_set.empty())
+    if (has_annotations(schema))
         value.text("md5", absl::Base64Escape(std::string(schema.guid.begin(), schema.guid.end())));
     write_attributes(value, schema);
     value.text("schema", schema.text).boolean("deleted", version.deleted);

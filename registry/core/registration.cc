@@ -23,6 +23,20 @@ Error limit_reached(std::string_view owner, size_t limit, std::string_view unit)
                         owner, limit, unit)};
 }
 
+/// Counts a shared schema for each of its versions, so that deleting another subject's version
+/// changes nothing.
+std::optional<Error> check_subject_memory(const Workspace& work, const Version& added) {
+    size_t bytes = version_memory(added) + schema_memory(*added.schema);
+    for (const Version* version : work.state.versions(added.subject))
+        bytes += version_memory(*version) + schema_memory(*version->schema);
+    if (bytes <= work.options.max_subject_memory_bytes) return std::nullopt;
+    return Error{ErrorCode::not_permitted,
+                 fmt::format("Subject '{}' has reached its limit of {} bytes. Permanently delete "
+                             "versions that no record uses, or raise "
+                             "schema.registry.subject.max.bytes.",
+                             added.subject, work.options.max_subject_memory_bytes)};
+}
+
 std::optional<Error> check_capacity(const Workspace& work, const Version& version,
                                     const Record& record) {
     const Options& options = work.options;
@@ -38,8 +52,9 @@ std::optional<Error> check_capacity(const Workspace& work, const Version& versio
         return limit_reached("The subject", options.max_versions_per_subject, "versions");
     if (counts.versions >= options.max_versions)
         return limit_reached("The registry", options.max_versions, "versions");
-    if (counts.bytes + bytes > options.max_stored_bytes)
-        return limit_reached("The registry", options.max_stored_bytes, "bytes of schemas");
+    if (auto error = check_subject_memory(work, version)) return error;
+    const size_t memory = version_memory(version) + schema_memory(*version.schema);
+    if (auto error = check_memory(work.state, options, memory)) return error;
     // Deleting a subject leaves Settings behind, and must not fail. So the limit applies here.
     return versions == 0 ? check_settings_limit(work.state, options, version.subject)
                          : std::nullopt;
@@ -96,7 +111,8 @@ Error incompatible(const Workspace& work, std::string_view subject, const Findin
 }
 
 Registered add_version(const Workspace& work, const Candidate& candidate,
-                       std::optional<int32_t> requested) {
+                       const Submission& submission) {
+    const std::optional<int32_t> requested = submission.version;
     if (auto error = check_new_schema(work, candidate)) return *error;
     const auto number = next_version(work.state, candidate.subject);
     if (!number) return number.error();
@@ -105,9 +121,11 @@ Registered add_version(const Workspace& work, const Candidate& candidate,
                      fmt::format("The next version of subject '{}' is {}, not {}. Send that "
                                  "version, or none.",
                                  candidate.subject, *number, *requested)};
-    const auto findings = compare_with_subject(work, candidate);
-    if (!findings) return findings.error();
-    if (!findings->empty()) return incompatible(work, candidate.subject, *findings);
+    if (!submission.force) {
+        const auto findings = compare_with_subject(work, candidate);
+        if (!findings) return findings.error();
+        if (!findings->empty()) return incompatible(work, candidate.subject, *findings);
+    }
     if (const Version* twin = find_twin(work, candidate))
         return store(work, {candidate.subject, *number, twin->id, false, twin->schema});
     const auto id =
@@ -145,7 +163,7 @@ Registered import_version(const Workspace& work, const Candidate& candidate, int
 
 Checked<Decision<Version>> register_schema(const Workspace& work, const Submission& submission) {
     const std::string& subject = submission.subject;
-    const auto candidate = parse_candidate(work, submission);
+    auto candidate = parse_candidate(work, submission);
     if (!candidate) return candidate.error();
     const bool importing = effective_mode(work.state, subject) == Mode::import;
     // The source may have the same schema in several versions of a subject.
@@ -153,6 +171,8 @@ Checked<Decision<Version>> register_schema(const Workspace& work, const Submissi
         return import_version(work, *candidate, *submission.id, *submission.version);
 
     const Version* existing = find_registered(work, *candidate, Deleted::excluded);
+    if (!existing && !importing && inherit_annotations(work.state, *candidate))
+        existing = find_registered(work, *candidate, Deleted::excluded);
     if (existing && submission.id.value_or(existing->id) == existing->id)
         return Decision<Version>{*existing};
     if (auto error = check_writable(work.state, subject)) return *error;
@@ -162,7 +182,7 @@ Checked<Decision<Version>> register_schema(const Workspace& work, const Submissi
             fmt::format("Subject '{}' is {}.", subject,
                         importing ? "in import mode. Send an id, or set the mode to READWRITE"
                                   : "not in import mode. Send no id, or set the mode to IMPORT")};
-    if (!importing) return add_version(work, *candidate, submission.version);
+    if (!importing) return add_version(work, *candidate, submission);
     if (existing)
         return Error{ErrorCode::id_mismatch,
                      fmt::format("Subject '{}' already has this schema with id {}. Send that id, "

@@ -5,7 +5,8 @@
 namespace registry {
 
 /// The result is the subject's version of the schema. If it has one already there are no records,
-/// in any mode: serializers register at every start.
+/// in any mode: serializers register at every start. Otherwise the schema inherits the annotations
+/// that it lacks, with which it may be registered already too.
 ///
 /// In Mode::import the client chooses the id and the version, compatibility is not checked, and the
 /// text is stored as sent, so that its GUID stays the same.

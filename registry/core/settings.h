@@ -7,8 +7,8 @@
 #include "registry/core/records.h"
 #include "registry/core/state.h"
 
-/// Configs and modes. A subject inherits from its context. As in Confluent's registry, the
-/// registry's own settings are those of the default context, and other contexts don't inherit them.
+/// Configs and modes. As in Confluent's registry, a subject inherits from its context, and that
+/// from kGlobalScope. Other contexts don't inherit from the default one.
 namespace registry {
 
 /// Its `compatibility` is always present.
@@ -30,13 +30,18 @@ Checked<Decision<Config>> delete_config(const State&, const Options&, const std:
 /// Without `force`, only a scope without schemas can enter Mode::import.
 Checked<Decision<Mode>> update_mode(const State&, const Options&, const std::string& scope, Mode,
                                     bool force);
-/// The result is the mode that was in effect.
-Checked<Decision<Mode>> delete_mode(const State&, const std::string& scope);
+/// `recursive` also deletes the modes of the scope's subjects. The result is the scope's own mode,
+/// which only a recursive deletion may lack.
+Checked<Decision<std::optional<Mode>>> delete_mode(const State&, const std::string& scope,
+                                                   bool recursive);
 
 /// Fails if the scope has no Settings yet, and the registry has no room for them.
 std::optional<Error> check_settings_limit(const State&, const Options&, std::string_view scope);
 
-/// "subject 'a'", "context '.b'" or "the registry".
+/// not_permitted if `bytes` more would exceed Options::max_memory_bytes.
+std::optional<Error> check_memory(const State&, const Options&, size_t bytes);
+
+/// Such as "subject 'a'", "context '.b'" or "the default context".
 std::string describe_scope(std::string_view scope);
 
 }  // namespace registry

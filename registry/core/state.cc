@@ -71,12 +71,8 @@ struct ByName {
     std::string_view operator()(const ContextEntry& context) const { return context.name; }
 };
 
-size_t stored_bytes(const StoredSchema& schema) {
-    size_t bytes = schema.text.size() + schema.metadata.size() + schema.rule_set.size();
-    for (const Reference& reference : schema.references)
-        bytes += sizeof reference + reference.name.size() + reference.subject.size();
-    return bytes;
-}
+/// A chunk of a SharedSet is split into halves.
+constexpr size_t kSettingsOverhead = 2 * sizeof(Settings);
 
 }  // namespace
 
@@ -134,8 +130,10 @@ struct State::Tables {
             added.schema = twin->schema;
         } else {
             ++counts.schemas;
-            counts.bytes += stored_bytes(*added.schema);
+            counts.bytes += text_bytes(*added.schema);
+            counts.memory_bytes += schema_memory(*added.schema);
         }
+        counts.memory_bytes += version_memory(added);
         if (!has_subject(added.subject)) ++counts.subjects;
         if (added.deleted) ++counts.deleted_versions;
         const auto row = std::make_shared<const Row>(std::move(added));
@@ -158,18 +156,26 @@ struct State::Tables {
             const std::string target = referenced_subject(row->subject, reference.subject);
             links.erase(ByTarget::Key{target, reference.version, row->sequence});
         }
+        counts.memory_bytes -= version_memory(*row);
         if (row->deleted) --counts.deleted_versions;
         if (!has_subject(row->subject)) --counts.subjects;
         const auto shares_schema = [&](const Version& v) { return v.schema == row->schema; };
         if (!find_by_id(context_of(row->subject), row->id, shares_schema)) {
             --counts.schemas;
-            counts.bytes -= stored_bytes(*row->schema);
+            counts.bytes -= text_bytes(*row->schema);
+            counts.memory_bytes -= schema_memory(*row->schema);
         }
     }
 
     Settings settings_of(const std::string& scope) const {
         const Settings* found = settings.find(std::string_view(scope));
         return found ? *found : Settings{.scope = scope};
+    }
+
+    void put_settings(Settings changed) {
+        if (!settings.find(std::string_view(changed.scope)))
+            counts.memory_bytes += kSettingsOverhead + changed.scope.size();
+        settings.put(std::move(changed));
     }
 
     void raise_highest_id(std::string_view context, int32_t id) {
@@ -190,19 +196,19 @@ struct State::Tables {
         // Another registry writes no Summary.
         Settings changed = settings_of(removed.subject);
         changed.highest_version = std::max(changed.highest_version, removed.number);
-        settings.put(std::move(changed));
+        put_settings(std::move(changed));
     }
 
     void apply(const ConfigChanged& change) {
         Settings changed = settings_of(change.scope);
         changed.config = change.config;
-        settings.put(std::move(changed));
+        put_settings(std::move(changed));
     }
 
     void apply(const ModeChanged& change) {
         Settings changed = settings_of(change.scope);
         changed.mode = change.mode;
-        settings.put(std::move(changed));
+        put_settings(std::move(changed));
     }
 
     void apply(const SubjectDeleted& deletion) {
@@ -236,7 +242,7 @@ struct State::Tables {
         changed.highest_version = std::max(changed.highest_version, summary.highest_version);
         if (!summary.has_config) changed.config.reset();
         if (!summary.has_mode) changed.mode.reset();
-        settings.put(std::move(changed));
+        put_settings(std::move(changed));
     }
 };
 
@@ -317,6 +323,14 @@ const Version* State::find_referrer(const Version& target, Predicate accept) con
 
 const Settings* State::settings(std::string_view scope) const {
     return tables_->settings.find(scope);
+}
+
+std::vector<const Settings*> State::settings_by_prefix(std::string_view prefix) const {
+    std::vector<const Settings*> found;
+    for (auto at = tables_->settings.lower_bound(prefix); at && (*at).scope.starts_with(prefix);
+         ++at)
+        found.push_back(&*at);
+    return found;
 }
 
 int32_t State::highest_id(std::string_view context) const {

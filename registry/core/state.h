@@ -65,6 +65,8 @@ class State {
 
     /// Null if the scope has none.
     const Settings* settings(std::string_view scope) const;
+    /// Those of the scopes that start with `prefix`, in order.
+    std::vector<const Settings*> settings_by_prefix(std::string_view prefix) const;
 
     /// These include permanently deleted ones. 0 if there never was one.
     int32_t highest_id(std::string_view context) const;
@@ -79,6 +81,7 @@ class State {
         size_t schemas = 0;           // ids, of all contexts
         size_t bytes = 0;             // of the texts, references, metadata and rules of all ids
         size_t settings = 0;
+        size_t memory_bytes = 0;  // an estimate, of all the above
     };
     Counts counts() const;
 

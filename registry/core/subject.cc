@@ -31,7 +31,7 @@ std::optional<std::string> qualify(std::string_view text) {
 
 bool is_in_scope(std::string_view subject, std::string_view scope) {
     if (!name_in_context(scope).empty()) return subject == scope;
-    return context_of(subject) == context_of(scope);
+    return scope == kGlobalScope || context_of(subject) == context_of(scope);
 }
 
 std::string referenced_subject(std::string_view referrer, std::string_view subject) {

@@ -21,6 +21,12 @@ Checked<const Version*> find_version(const State& state, std::string_view subjec
     return version_not_found(subject, number);
 }
 
+Checked<const Version*> find_referenced_version(const State& state, std::string_view subject,
+                                                int32_t number) {
+    return find_version(state, subject, number,
+                        number == kLatest ? Deleted::excluded : Deleted::included);
+}
+
 Error subject_not_found(std::string_view subject) {
     return {ErrorCode::subject_not_found, fmt::format("Subject '{}' not found.", subject)};
 }

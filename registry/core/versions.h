@@ -22,6 +22,10 @@ std::vector<const Version*> select_versions(const State&, std::string_view subje
 Checked<const Version*> find_version(const State&, std::string_view subject, int32_t number,
                                      Deleted);
 
+/// The target of a reference: that version, also if it is soft-deleted, or the latest live one.
+Checked<const Version*> find_referenced_version(const State&, std::string_view subject,
+                                                int32_t number);
+
 Error subject_not_found(std::string_view subject);
 Error version_not_found(std::string_view subject, int32_t number);
 

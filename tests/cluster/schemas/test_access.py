@@ -142,6 +142,42 @@ def test_the_audit_trail(secured: Cluster) -> None:
     wait_until(lambda: "DELETE on subject audited" in secured.log(), "the denial is logged")
 
 
+def test_denied_ids_and_references_are_logged_and_audited(secured: Cluster) -> None:
+    api = admin(secured)
+    hidden_id = api.register("hidden", 20)
+    referrer = {"schema": '["F"]', "references": [{"name": "F", "subject": "hidden", "version": 1}]}
+    api.call("POST", "/subjects/referrer/versions", referrer)
+    secured("acl", "allow", "ida", "--producer", "--subject", "referrer")
+    ida = user(secured, "ida")
+    assert ida("GET", "/subjects/referrer/versions/1")[0] == 200
+    assert ida("GET", f"/schemas/ids/{hidden_id}")[0] == 403
+    wait_until(lambda: "READ on subject hidden for the schema registry's get_id" in secured.log(), "it is logged")
+
+    # The repeats of a denial are recorded only at the end of the minute, so another user makes the second.
+    secured("acl", "allow", "jo", "--producer", "--subject", "referrer")
+    assert user(secured, "jo")("POST", "/subjects/referrer/versions", referrer)[0] == 403
+    records = recorded(secured, 2, "--resource", "subject:hidden", "--outcome", "denied")
+    details = {record["principal"]: record["details"] for record in records}
+    assert details == {"User:ida": {"action": "get_id", "id": str(hidden_id), "required": "READ"},
+                       "User:jo": {"action": "register", "referrer": "referrer", "required": "READ"}}
+
+
+def test_a_quota_delays_and_then_rejects_registrations(secured: Cluster) -> None:
+    def padded(size: int) -> dict[str, str]:
+        return fixed(30) | {"padding": "x" * size}
+
+    secured("acl", "allow", "kim", "--producer", "--subject", "metered")
+    secured("quota", "set", "--user", "kim", "producer_byte_rate=1000")
+    kim = user(secured, "kim")
+    assert kim("POST", "/subjects/metered/versions", padded(11_000))[0] == 200
+    assert kim("POST", "/subjects/metered/versions", padded(500_000))[0] == 200
+    status, body = kim("POST", "/subjects/metered/versions", padded(0))
+    assert (status, body["error_code"]) == (429, 42901) and "producer_byte_rate" in body["message"]
+    assert kim("GET", "/subjects/metered/versions") == (200, [1])
+    secured("quota", "set", "--user", "kim", "producer_byte_rate=1000000")
+    assert kim("POST", "/subjects/metered/versions", padded(0))[0] == 200
+
+
 def test_an_authorizer_with_an_open_controller_listener(tmp_path: pathlib.Path) -> None:
     """There, calls between brokers are anonymous, and no ACL allows them."""
     users = tmp_path / "users"

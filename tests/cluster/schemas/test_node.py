@@ -31,7 +31,7 @@ def trio(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     cluster.start()
     assert SchemaApi(cluster)("GET", "/subjects") == (200, [])
     with cluster.connect() as connection:
-        assert calls.metadata(connection, TOPIC, create=False) != [0], "only a change creates the topic"
+        assert calls.metadata(connection, TOPIC, create=True) != [0], "only a change creates the topic"
     assert SchemaApi(cluster, 1).register("first", 1) == 1
     yield cluster
     cluster.close()
@@ -154,6 +154,16 @@ def test_a_topic_of_another_registry_is_left_alone(cluster: Cluster) -> None:
 
     cluster.start()
     assert SchemaApi(cluster)("GET", "/subjects") == (200, ["a"]), "the option only names a new topic"
+
+
+def test_the_memory_limits_are_options(cluster: Cluster) -> None:
+    cluster.start("--set=schema.registry.subject.max.bytes=1000", "--set=schema.registry.max.bytes=1500")
+    api = SchemaApi(cluster)
+    api.register("a", 1)
+    assert "schema.registry.subject.max.bytes" in api("POST", "/subjects/a/versions?force=true", fixed(2))[1]["message"]
+    api.register("b", 2)
+    assert "schema.registry.max.bytes" in api("POST", "/subjects/c/versions", fixed(3))[1]["message"]
+    assert 1000 < web.Metrics(cluster)("moldau_schema_registry_memory_bytes") <= 1500
 
 
 def test_it_needs_its_metadata_version_and_no_replica_of_its_topic(cluster: Cluster) -> None:
