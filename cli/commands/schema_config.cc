@@ -1,3 +1,5 @@
+#include <fmt/core.h>
+
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/ascii.h"
@@ -40,6 +42,11 @@ struct SchemaConfig : SchemaCommand {
         RETURN_IF_ERROR(change(client, scope, kPolicySetting, policy));
         if (mode == "readonly") RETURN_IF_ERROR(change(client, scope, kModeSetting, mode));
         RETURN_IF_ERROR(print(client, scope));
+        if (scope.empty() && !(compatibility + policy + mode).empty())
+            print_note(
+                fmt::format("this covers only the default context; to cover all contexts, "
+                            "name {} as the subject",
+                            registry::kGlobalScope));
         if (registry::name_in_context(scope).empty()) return base::ok();
         if (const auto versions = client.versions(scope, Deleted::excluded);
             versions.ok() && versions->empty())
@@ -71,7 +78,7 @@ struct SchemaConfig : SchemaCommand {
             std::string value = remote::text_field(effective, setting.field);
             if (value.empty()) value = setting.implied;
             table.add({setting.name, value.empty() ? "unknown" : value,
-                       scope.empty() ? "registry"
+                       scope.empty() ? "default context"
                        : inherited   ? "inherited"
                                      : scope});
             json[setting.name] = value.empty() ? Json() : Json(value);
@@ -87,10 +94,11 @@ struct SchemaConfig : SchemaCommand {
 void add_schema_config(CLI::App& schema, Chosen& chosen) {
     auto [command, options] = add_schema_command<SchemaConfig>(
         schema, chosen, "config", "Show or set the compatibility level, its policy and the mode");
-    // With an optional as its target, CLI11 would take an empty name for the whole registry.
+    // With an optional as its target, CLI11 would take an empty name for the default context.
     command->add_option_function<std::string>(
         "SUBJECT", [to = options.get()](const std::string& name) { to->subject = name; },
-        "A subject, or a context such as :.eu: (default: the whole registry)");
+        "A subject, a context such as :.eu:, or :.__GLOBAL: for all contexts (default: the "
+        "subjects without a context)");
     command->add_option("--compatibility", options->compatibility, "Set the rule for new versions")
         ->type_name("LEVEL")
         ->transform(

@@ -23,6 +23,11 @@ std::string context_scope(std::string_view subject) {
     return registry::in_context(registry::context_of(subject), "");
 }
 
+bool is_supported(std::string_view config_field) {
+    return config_field == "compatibility" || config_field == "normalize" ||
+           config_field == "compatibilityPolicy";
+}
+
 bool is_reservation(const SubjectVersion& name) {
     return registry::name_in_context(name.subject) == kReservationSubject;
 }
@@ -60,6 +65,8 @@ class ImportPlanner {
     void add_change(const std::string& scope, ImportStep);
     void set_mode(Kind, const std::string& scope, const std::string& mode);
     ScopeSettings target_settings(const std::string& scope) const;
+    /// Then the default context needs settings of its own: those that it reports may be inherited.
+    bool changes_global_scope() const;
 
     const RegistrySnapshot& source_;
     const RegistrySnapshot& target_;
@@ -69,6 +76,7 @@ class ImportPlanner {
 
 ImportPlan ImportPlanner::plan() && {
     for (const auto& [scope, settings] : target_.scopes) modes_[scope] = settings.mode;
+    if (changes_global_scope()) modes_[""].clear();
     find_conflicts();
     if (!plan_.conflicts.empty()) return std::move(plan_);
     plan_versions();
@@ -200,9 +208,9 @@ void ImportPlanner::plan_config(const std::string& scope, const ScopeSettings& w
     const auto present = target_settings(scope).config;
     const std::string path = remote::scope_path("config", scope);
     Json body = Json::object();
-    bool differs = false;
+    bool differs = scope.empty() && !wanted.config.empty() && changes_global_scope();
     for (const auto& [field, value] : wanted.config) {
-        if (field != "compatibility" && field != "normalize" && field != "compatibilityPolicy") {
+        if (!is_supported(field)) {
             plan_.omissions.push_back(field + " of " + scope_text(scope));
             continue;
         }
@@ -221,7 +229,7 @@ void ImportPlanner::plan_config(const std::string& scope, const ScopeSettings& w
 void ImportPlanner::add_change(const std::string& scope, ImportStep step) {
     // This also keeps clients from taking ids that are still to be imported.
     set_mode(Kind::unlock, "", "IMPORT");
-    set_mode(Kind::unlock, context_scope(scope), "IMPORT");  // contexts don't inherit the mode
+    set_mode(Kind::unlock, context_scope(scope), "IMPORT");  // other contexts don't inherit it
     if (!modes_[scope].empty()) set_mode(Kind::unlock, scope, "IMPORT");
     plan_.steps.push_back(std::move(step));
 }
@@ -240,6 +248,17 @@ void ImportPlanner::set_mode(Kind kind, const std::string& scope, const std::str
 ScopeSettings ImportPlanner::target_settings(const std::string& scope) const {
     const auto found = target_.scopes.find(scope);
     return found == target_.scopes.end() ? ScopeSettings() : found->second;
+}
+
+bool ImportPlanner::changes_global_scope() const {
+    const auto found = source_.scopes.find(std::string(registry::kGlobalScope));
+    if (found == source_.scopes.end()) return false;
+    const ScopeSettings present = target_settings(found->first);
+    const auto differs = [&](const auto& field) {
+        const auto same = present.config.find(field.first);
+        return is_supported(field.first) && (same == present.config.end() || *same != field);
+    };
+    return present.mode != found->second.mode || std::ranges::any_of(found->second.config, differs);
 }
 
 }  // namespace

@@ -11,6 +11,11 @@ namespace {
 
 namespace remote = registry::remote;
 
+/// By the path under which it serves Confluent's API.
+bool is_apicurio(const RegistryClient& client) {
+    return client.url().find("/ccompat") != std::string::npos;
+}
+
 base::Result<std::set<std::string>> list_scopes(RegistryClient& client) {
     ASSIGN_OR_RETURN(const auto subjects, client.subjects("", Deleted::included));
     std::set<std::string> out(subjects.begin(), subjects.end());
@@ -19,6 +24,7 @@ base::Result<std::set<std::string>> list_scopes(RegistryClient& client) {
         out.insert(registry::in_context(registry::context_of(subject), ""));
     ASSIGN_OR_RETURN(const Json json, client.get_or_null("/contexts"));
     if (json.is_null()) return out;
+    if (!is_apicurio(client)) out.emplace(registry::kGlobalScope);
     ASSIGN_OR_RETURN(const auto contexts, remote::read_names(json));
     for (const std::string& context : contexts) {
         if (context == registry::kDefaultContext) continue;
@@ -32,14 +38,17 @@ base::Result<std::set<std::string>> list_scopes(RegistryClient& client) {
 
 base::Result<ScopeSettings> read_scope_settings(RegistryClient& client, const std::string& scope) {
     ScopeSettings out;
+    // Without it, Confluent's registry reports its defaults, which would hide the global scope.
+    const std::string query = scope.empty() ? "?defaultToGlobal=true" : "?ownOnly=true";
     ASSIGN_OR_RETURN(const Json config,
-                     client.get_or_null(remote::scope_path("config", scope) + "?ownOnly=true"));
+                     client.get_or_null(remote::scope_path("config", scope) + query));
     if (config.is_object())
         for (const auto& item : config.items())
             if (!item.value().is_null())
                 out.config[item.key() == "compatibilityLevel" ? "compatibility" : item.key()] =
                     item.value().dump();
-    ASSIGN_OR_RETURN(const Json mode, client.get_or_null(remote::scope_path("mode", scope)));
+    ASSIGN_OR_RETURN(const Json mode,
+                     client.get_or_null(remote::scope_path("mode", scope) + query));
     out.mode = remote::text_field(mode, "mode");
     if (scope.empty() && out.mode.empty()) out.mode = "READWRITE";
     return out;
@@ -108,8 +117,10 @@ base::Result<RegistrySnapshot> read_snapshot(RegistryClient& client, const Snaps
             RETURN_IF_ERROR(read_subject(client, scope, out));
     }
     RETURN_IF_ERROR(read_highest_ids(client, out));
-    // The path under which Apicurio serves Confluent's API.
-    if (client.url().find("/ccompat") != std::string::npos) drop_implied_levels(out);
+    std::erase_if(out.scopes, [](const auto& entry) {
+        return entry.first == registry::kGlobalScope && entry.second == ScopeSettings();
+    });
+    if (is_apicurio(client)) drop_implied_levels(out);
     return out;
 }
 

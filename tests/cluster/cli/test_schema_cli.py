@@ -245,6 +245,22 @@ def test_the_clusters_password_goes_to_no_other_registry(secured: Cluster, old_r
     assert OldRegistry.credentials[-1] == "Basic " + base64.b64encode(b"bob:b").decode()
 
 
+def test_the_global_scope_is_set_and_imported(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+    def level(of: Cluster, *scope: str) -> str:
+        return str(of("schema", "config", *scope, "-o", "json").json["compatibility"])
+
+    cluster.start()
+    cluster("schema", "config", ":.__GLOBAL:", "--compatibility", "full")
+    assert ":.__GLOBAL:" in cluster("schema", "config", "--compatibility", "backward").err
+    target = Cluster(tmp_path / "target")
+    try:
+        target.start()
+        assert target("schema", "import", cluster.broker()["schema_registry"], "-o", "json").json["verified"]
+        assert (level(target), level(target, ":.eu:orders")) == ("BACKWARD", "FULL")
+    finally:
+        target.close()
+
+
 def test_import(secured: Cluster, old_registry: str, tmp_path: pathlib.Path) -> None:
     register(secured, "customer", CUSTOMER_PROTO)
     register(secured, "a-order", ORDER_PROTO, "--reference", "customer.proto=customer:1")
