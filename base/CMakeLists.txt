@@ -9,6 +9,9 @@ moldau_library(base
     APART ${for_clang}
     DEPS absl::status absl::statusor absl::strings absl::any_invocable ${ISAL_LIBRARY})
 
+# The only user of RE2.
+moldau_library(regex SOURCES regex.cc regex_syntax.cc DEPS base absl::strings re2::re2)
+
 # What moldau_test() links.
 add_library(moldau_one_thread OBJECT one_thread.cc)
 target_compile_options(moldau_one_thread PRIVATE -fno-sanitize=all)
@@ -22,5 +25,5 @@ moldau_test(base_test
     SOURCES backoff_test.cc contains_test.cc crc32c_test.cc file_test.cc histogram_test.cc options_test.cc
         pace_test.cc probation_test.cc
         pieces_test.cc protobuf_test.cc text_file_test.cc throttle_test.cc trusted_time_test.cc utf8_test.cc
-        uuid_test.cc varint_test.cc
-    DEPS base)
+        uuid_test.cc varint_test.cc fair_queue_test.cc regex_test.cc time_limit_test.cc
+    DEPS base regex)

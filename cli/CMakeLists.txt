@@ -78,7 +78,7 @@ moldau_library(cli
     DEPS
         cli_schemas cli_survey config metadata replication broker controller_rpc absl::strings absl::status absl::time
         absl::hash
-        PkgConfig::rdkafka re2::re2 spdlog::spdlog CLI11::CLI11)
+        PkgConfig::rdkafka regex spdlog::spdlog CLI11::CLI11)
 
 moldau_test(cli_test
     SOURCES

@@ -14,7 +14,7 @@ moldau_test(group_assignment_test SOURCES assignment/assignor_test.cc DEPS group
 moldau_library(groups
     SOURCES commits.cc coordinator.cc coordinator_requests.cc coordinators.cc effects.cc groups.cc offsets.cc
             parked_offsets.cc pending_offsets.cc records.cc ${classic} ${consumer}
-    DEPS base io kafka records coordination group_assignment re2::re2 spdlog::spdlog)
+    DEPS base io kafka records coordination group_assignment regex spdlog::spdlog)
 
 moldau_test(groups_test
     SOURCES commits_test.cc coordinator_test.cc coordinator_transactions_test.cc following_test.cc
@@ -52,7 +52,7 @@ list(REMOVE_ITEM without_faults ${with_faults})
 moldau_plant_faults(mutated ${CMAKE_CURRENT_SOURCE_DIR} groups ${with_faults})
 moldau_test(group_mutants_test
     SOURCES mutants/mutants_test.cc ${without_faults} ${mutated}
-    DEPS group_sim_parts sim_tests kafka group_assignment re2::re2 spdlog::spdlog
+    DEPS group_sim_parts sim_tests kafka group_assignment regex spdlog::spdlog
     LABELS sim)
 target_include_directories(group_mutants_test PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/mutated)
 # A mutant may cause warnings. The real core is compiled with all of them on.

@@ -104,7 +104,7 @@ OUTSIDE = ("bench", "examples", "tests")
 # Code that knows no clock, disk, network, thread or randomness of its own: events and time come
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
 PURE = [
-    r"base/(backoff|pace|probation|protobuf|throttle)",
+    r"base/(backoff|fair_queue|pace|probation|protobuf|regex|regex_syntax|throttle|time_limit)",
     r"controller/(balancer|decisions)/\w+",
     r"controller/service/(access_events|authorization|denial|events|link_events|refusals)",
     r"controller/raft/\w+",
@@ -144,6 +144,8 @@ IMPURE = [
 GRPC = re.compile(r'#\s*include [<"](grpc(?:pp)?/[^>"]*|[^>"]*\.grpc\.pb\.h)[>"]')
 GRPC_IN = re.compile(
     r"(broker/(peers|rpc)|client/\w+|controller/(quorum|rpc)|io/transport(/direct)?|replication/streams)/\w+\.cc")
+# A client's pattern can cost any amount of time and memory, unless base/regex.h compiles it.
+REGEX = re.compile(r'#\s*include [<"](re2/[^>"]*|regex|regex\.h)[>"]')
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.MULTILINE)
 UNORDERED = re.compile(
     r"\b(?:std::unordered_(?:multi)?(?:map|set)|absl::(?:flat|node)_hash_(?:map|set))\s*<")
@@ -211,7 +213,12 @@ def room_violations(folder, relative, text):
 
 
 def library_violations(folder, relative, text):
-    if folder in OUTSIDE or GRPC_IN.fullmatch(relative):
+    if folder in OUTSIDE:
+        return
+    if relative != "base/regex.cc" and not relative.endswith("_test.cc"):
+        for match in REGEX.finditer(text):
+            yield match.start(), f"includes {match.group(1)}; compile patterns with base/regex.h"
+    if GRPC_IN.fullmatch(relative):
         return
     for match in GRPC.finditer(text):
         yield match.start(), f"includes {match.group(1)}, which only {GRPC_IN.pattern} may"

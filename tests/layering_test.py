@@ -83,6 +83,12 @@ def test_grpc_keeps_to_its_place(tmp_path, text):
     assert len(check(tmp_path, {"broker/node.cc": "", "controller/quorum/peers.h": text})) == 1
 
 
+@pytest.mark.parametrize("text", ["#include <re2/re2.h>\n", '#include "re2/re2.h"\n', "#include <regex>\n"])
+def test_patterns_have_one_compiler(tmp_path, text):
+    assert check(tmp_path, {"base/regex.cc": text}) == []
+    assert len(check(tmp_path, {"groups/a.cc": text})) == 1
+
+
 def test_where_grpc_may_be_used(tmp_path):
     text = '#include <grpcpp/server.h>\n#include "proto/raft.pb.h"\n'
     assert check(tmp_path, {"controller/quorum/server.cc": text, "tests/node/a.cc": text}) == []

@@ -1,13 +1,10 @@
 #pragma once
-#include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
+#include "base/regex.h"
 #include "base/status.h"
-
-namespace re2 {
-class RE2;
-}
 
 namespace broker::console {
 
@@ -17,12 +14,12 @@ class TextSearch {
   public:
     static base::Result<TextSearch> compile(const std::string& text);
 
-    bool found_in(std::string_view bytes) const;
+    bool found_in(std::string_view bytes) const { return pattern_.found_in(bytes); }
 
   private:
-    explicit TextSearch(std::shared_ptr<const re2::RE2> pattern) : pattern_(std::move(pattern)) {}
+    explicit TextSearch(base::Regex pattern) : pattern_(std::move(pattern)) {}
 
-    std::shared_ptr<const re2::RE2> pattern_;
+    base::Regex pattern_;
 };
 
 }  // namespace broker::console

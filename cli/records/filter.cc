@@ -2,28 +2,24 @@
 
 #include <algorithm>
 
-#include "re2/re2.h"
-
 namespace cli {
 namespace {
 
-using Regex = std::shared_ptr<const RE2>;
-
-base::Result<Regex> compile_pattern(const std::string& text, RE2::Options options,
-                                    const std::string& advice) {
-    options.set_log_errors(false);
-    options.set_dot_nl(true);  // values often have several lines
-    auto pattern = std::make_shared<const RE2>(text, options);
-    if (pattern->ok()) return pattern;
-    return base::invalid("'" + text + "' is not a regular expression: " + pattern->error() + "\n" +
-                         advice);
+base::Result<base::Regex> compile_pattern(const std::string& text, base::RegexOptions options,
+                                          const std::string& advice) {
+    options.dot_matches_newline = true;  // values often have several lines
+    options.long_subjects = true;
+    auto pattern = base::Regex::compile(text, options);
+    if (pattern.ok()) return pattern;
+    return base::invalid("'" + text + "' is not a regular expression: " +
+                         base::message(pattern.status()) + "\n" + advice);
 }
 
-bool occurs_in(const std::optional<std::string_view>& text, const RE2& pattern) {
-    return text && RE2::PartialMatch(re2::StringPiece(text->data(), text->size()), pattern);
+bool occurs_in(const std::optional<std::string_view>& text, const base::Regex& pattern) {
+    return text && pattern.found_in(*text);
 }
 
-bool occurs_in_record(const RecordView& record, const RE2& pattern) {
+bool occurs_in_record(const RecordView& record, const base::Regex& pattern) {
     return occurs_in(record.key, pattern) || occurs_in(record.value, pattern) ||
            std::ranges::any_of(record.headers, [&](const RecordView::Header& header) {
                return occurs_in(header.name, pattern) || occurs_in(header.value, pattern);
@@ -41,9 +37,8 @@ bool has_header(const RecordView& record, std::string_view condition) {
 }  // namespace
 
 base::Result<RecordFilter> RecordFilter::compile(const FilterOptions& options) {
-    RE2::Options syntax;
-    syntax.set_case_sensitive(!options.ignore_case);
-    syntax.set_literal(options.fixed_strings);
+    const base::RegexOptions syntax{.ignore_case = options.ignore_case,
+                                    .literal = options.fixed_strings};
     const std::string advice = "To search for this text as it is, add --fixed-strings.";
     RecordFilter out;
     out.options_ = options;
@@ -75,15 +70,15 @@ base::Result<std::vector<Topic>> matching_topics(std::vector<Topic> topics,
                                                  const std::vector<std::string>& patterns,
                                                  bool match_internal) {
     const std::string advice = "A pattern must match the whole name, as 'orders.*' does.";
-    std::vector<Regex> compiled;
+    std::vector<base::Regex> compiled;
     for (const std::string& text : patterns) {
-        ASSIGN_OR_RETURN(Regex pattern, compile_pattern(text, {}, advice));
+        ASSIGN_OR_RETURN(base::Regex pattern, compile_pattern(text, {}, advice));
         compiled.push_back(std::move(pattern));
     }
     std::erase_if(topics, [&](const Topic& topic) {
         return (topic.is_internal && !match_internal) ||
-               std::ranges::none_of(compiled, [&](const Regex& pattern) {
-                   return RE2::FullMatch(topic.name.value_or(""), *pattern);
+               std::ranges::none_of(compiled, [&](const base::Regex& pattern) {
+                   return pattern.matches_whole(topic.name.value_or(""));
                });
     });
     if (topics.empty())

@@ -1,16 +1,12 @@
 #pragma once
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "base/regex.h"
 #include "base/status.h"
 #include "cli/cluster/offsets.h"
 #include "cli/terminal/record_text.h"
-
-namespace re2 {
-class RE2;
-}
 
 // Selects the topics and records that `moldau consume` prints. Pure.
 namespace cli {
@@ -37,7 +33,7 @@ class RecordFilter {
 
   private:
     FilterOptions options_;
-    std::shared_ptr<const re2::RE2> value_, grep_;  // null: not set
+    std::optional<base::Regex> value_, grep_;
 };
 
 /// The topics whose whole name matches one of the regular expressions. kNotFound: none does.

@@ -1,27 +1,22 @@
 #pragma once
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "base/regex.h"
 #include "groups/cluster.h"
 #include "groups/effects.h"
 
-namespace re2 {
-class RE2;
-}
-
 namespace groups::consumer {
 
-/// Why a subscription pattern is rejected: its syntax, its length or its compiled size.
+/// Why a subscription pattern is rejected: its syntax, or the cost of compiling it.
 std::optional<std::string> pattern_error(const std::string& pattern);
 
 /// Finds the topics that match a pattern, in steps of bounded work. Pure.
 class PatternSearch {
   public:
     PatternSearch(std::string pattern, TopicFilter may_describe);
-    ~PatternSearch();
 
     /// Returns true when all topics have been tried.
     bool step(const Cluster&);
@@ -33,7 +28,7 @@ class PatternSearch {
   private:
     std::string pattern_;
     TopicFilter may_describe_;
-    std::unique_ptr<re2::RE2> regex_;
+    base::Result<base::Regex> regex_;
     std::string last_tried_;
     std::vector<std::string> topics_;
 };

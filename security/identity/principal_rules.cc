@@ -6,7 +6,6 @@
 #include <cwctype>
 
 #include "absl/strings/ascii.h"
-#include "re2/re2.h"
 
 namespace identity {
 namespace {
@@ -96,13 +95,12 @@ base::Result<PrincipalRules::Rule> PrincipalRules::parse_rule(std::string_view& 
         rest = {};
         return base::invalid("a slash is missing: RULE:regex/replacement/");
     }
-    re2::RE2::Options options;
-    options.set_log_errors(false);
-    rule.regex = std::make_shared<const re2::RE2>(*regex, options);
-    if (!rule.regex->ok())
+    auto compiled = base::Regex::compile(*regex, {.captures = true});
+    if (!compiled.ok())
         return base::invalid(
-            rule.regex->error() +
+            base::message(compiled.status()) +
             " (regular expressions are RE2's, without lookahead and backreferences)");
+    rule.regex = *std::move(compiled);
     rule.replacement = *std::move(replacement);
     if (rest.starts_with('L') || rest.starts_with('U')) {
         rule.letter_case = rest.front() == 'L' ? LetterCase::lower : LetterCase::upper;
@@ -139,15 +137,9 @@ std::string PrincipalRules::replaced(const Rule& rule,
 std::optional<std::string> PrincipalRules::apply(const std::string& subject) const {
     for (const Rule& rule : rules_) {
         if (!rule.regex) return subject;
-        std::vector<re2::StringPiece> found(
-            static_cast<size_t>(rule.regex->NumberOfCapturingGroups()) + 1);
-        if (!rule.regex->Match(subject, 0, subject.size(), re2::RE2::ANCHOR_BOTH, found.data(),
-                               static_cast<int>(found.size())))
-            continue;
-        std::vector<std::string_view> groups;
-        groups.reserve(found.size());
-        for (const auto& group : found) groups.emplace_back(group.data(), group.size());
-        std::string name = replaced(rule, groups);
+        const auto groups = rule.regex->groups(subject);
+        if (!groups) continue;
+        std::string name = replaced(rule, *groups);
         if (rule.letter_case == LetterCase::kept) return name;
         return convert_case(name, rule.letter_case == LetterCase::upper);
     }

@@ -1,15 +1,11 @@
 #pragma once
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/regex.h"
 #include "base/status.h"
-
-namespace re2 {
-class RE2;
-}
 
 namespace identity {
 
@@ -27,7 +23,7 @@ class PrincipalRules {
   private:
     enum class LetterCase : uint8_t { kept, lower, upper };
     struct Rule {
-        std::shared_ptr<const re2::RE2> regex;  // null: DEFAULT
+        std::optional<base::Regex> regex;  // unset: DEFAULT
         std::string replacement;
         LetterCase letter_case = LetterCase::kept;
     };

@@ -1,7 +1,6 @@
 #include "registry/formats/json/pattern.h"
 
 #include <fmt/core.h>
-#include <re2/re2.h>
 
 #include "base/utf8.h"
 #include "registry/formats/json/values.h"
@@ -10,53 +9,56 @@ namespace registry::json_schema {
 namespace {
 
 constexpr size_t kMaxPatternBytes = 4096;
-/// RE2 expands a class such as \p{L} while it parses, before its own limit applies.
-constexpr int64_t kUnicodeClassBytes = 16 << 10;
 
-struct Re2Syntax {
-    std::string text;
-    int64_t unicode_classes = 0;
-};
+/// In ECMA-262, `[^]` matches any character and `[]` none. In Java and RE2 that "]" is a member of
+/// the class, as in `[^]]` and `[][]`. It is read so if the rest would otherwise make no sense.
+bool closes_class_later(std::string_view rest) {
+    for (size_t i = 0; i < rest.size(); i += rest[i] == '\\' ? 2 : 1) {
+        if (rest[i] == ']') return true;
+        if (rest[i] == '[') return rest.substr(i).starts_with("[]");
+    }
+    return false;
+}
 
-/// Rewrites what ECMA-262 spells differently: \u20AC, \u{20AC} and (?<name>...).
-Re2Syntax to_re2_syntax(std::string_view text) {
-    Re2Syntax out;
+/// Appends the start of a class, or all of an empty one. Returns the bytes of `text` that it used.
+size_t rewrite_class_start(std::string_view text, std::string& out, bool& in_class) {
+    const size_t opening = text.starts_with("[^") ? 2 : 1;
+    const size_t used = text.substr(opening).starts_with(']') ? opening + 1 : opening;
+    in_class = used == opening || closes_class_later(text.substr(used));
+    if (in_class) out += text.substr(0, used);
+    else out += opening == 2 ? "[\\s\\S]" : "[^\\s\\S]";
+    return used;
+}
+
+/// Rewrites what ECMA-262 spells differently: \u20AC, \u{20AC}, (?<name>...), [^] and [].
+std::string to_re2_syntax(std::string_view text) {
+    std::string out;
+    bool in_class = false;
     while (!text.empty()) {
         size_t consumed = text[0] == '\\' ? 2 : 1;
         if (text.starts_with("\\u{")) {
-            out.text += "\\x";
+            out += "\\x";
         } else if (text.starts_with("\\u")) {
-            out.text += "\\x{" + std::string(text.substr(2, 4)) + "}";
+            out += "\\x{" + std::string(text.substr(2, 4)) + "}";
             consumed = 6;
-        } else if (text.starts_with("(?<") && text.find_first_of("=!") != 3) {
-            out.text += "(?P";
+        } else if (!in_class && text.starts_with("(?<") && text.find_first_of("=!") != 3) {
+            out += "(?P";
             consumed = 2;
+        } else if (!in_class && text[0] == '[') {
+            consumed = rewrite_class_start(text, out, in_class);
         } else {
-            if (text.starts_with("\\p") || text.starts_with("\\P")) ++out.unicode_classes;
-            out.text += text.substr(0, consumed);
+            if (text[0] == ']') in_class = false;
+            out += text.substr(0, consumed);
         }
         text.remove_prefix(std::min(consumed, text.size()));
     }
     return out;
 }
 
-bool is_malformed(re2::RE2::ErrorCode code) {
-    return code == re2::RE2::ErrorMissingParen || code == re2::RE2::ErrorUnexpectedParen ||
-           code == re2::RE2::ErrorMissingBracket || code == re2::RE2::ErrorTrailingBackslash;
-}
-
 }  // namespace
 
 std::string Pattern::explanation() const {
     return fmt::format("RE2 can't run the pattern {} ({})", quoted_name(text), problem);
-}
-
-bool Pattern::matches(std::string_view subject) const {
-    return re2::RE2::PartialMatch(re2::StringPiece(subject.data(), subject.size()), *compiled);
-}
-
-uint64_t Pattern::steps_to_match(std::string_view subject) const {
-    return 1 + subject.size() * static_cast<uint64_t>(compiled->ProgramSize()) / 256;
 }
 
 const Pattern& Patterns::add(std::string_view text) {
@@ -72,26 +74,21 @@ std::vector<std::string> Patterns::explanations() const {
     return texts;
 }
 
+size_t Patterns::max_memory_bytes() const {
+    size_t bytes = 0;
+    for (const auto& [text, pattern] : patterns_)
+        if (pattern.usable()) bytes += pattern.compiled->max_memory_bytes();
+    return bytes;
+}
+
 void Patterns::compile(Pattern& pattern) {
     pattern.problem = "it is too large, or the schema has too many patterns";
     if (pattern.text.size() > kMaxPatternBytes) return;
-    const Re2Syntax syntax = to_re2_syntax(pattern.text);
-    // RE2 may use all of max_mem for its cache, so small patterns get a small one.
-    for (const int64_t max_mem : {int64_t{32} << 10, int64_t{2} << 20}) {
-        const int64_t bytes = max_mem + syntax.unicode_classes * kUnicodeClassBytes;
-        if (bytes > remaining_bytes_) return;
-        remaining_bytes_ -= bytes;
-        re2::RE2::Options options;
-        options.set_log_errors(false);
-        options.set_never_capture(true);
-        options.set_max_mem(max_mem);
-        auto compiled = std::make_shared<const re2::RE2>(syntax.text, options);
-        if (compiled->error_code() == re2::RE2::ErrorPatternTooLarge) continue;
-        pattern.problem = shortened(base::to_utf8(compiled->error()));
-        pattern.malformed = is_malformed(compiled->error_code());
-        if (compiled->ok()) pattern.compiled = std::move(compiled);
-        return;
-    }
+    auto compiled = base::Regex::compile(to_re2_syntax(pattern.text), {}, budget_);
+    if (absl::IsResourceExhausted(compiled.status())) return;
+    pattern.problem = shortened(base::to_utf8(base::message(compiled.status())));
+    pattern.malformed = absl::IsInvalidArgument(compiled.status());
+    if (compiled.ok()) pattern.compiled = *std::move(compiled);
 }
 
 }  // namespace registry::json_schema
