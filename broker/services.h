@@ -25,6 +25,7 @@ namespace broker {
 class Access;
 class ClientUsage;
 class ControllerLink;
+class FairWorker;
 class MetadataFollower;
 class ProduceForwarding;
 class ProducerIds;
@@ -57,6 +58,7 @@ struct Services {
     SchemaValidator* schema_validator = nullptr;  // likewise
     SchemaRegistry* schema_registry = nullptr;    // likewise
     ProduceForwarding* produce_forwarding = nullptr;  // likewise
+    FairWorker* pattern_worker = nullptr;             // likewise; runs clients' patterns
 };
 
 }  // namespace broker

@@ -2,13 +2,14 @@
 #include <memory>
 #include <utility>
 
+#include "base/regex.h"
 #include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
 #include "broker/handlers/handlers.h"
+#include "broker/shard/fair_worker.h"
 #include "kafka/messages/describe_transactions.h"
 #include "kafka/messages/list_transactions.h"
 #include "metadata/internal_topics.h"
-#include "re2/re2.h"
 #include "transactions/coordinators.h"
 
 namespace broker::handlers {
@@ -19,25 +20,56 @@ using kafka::ApiKey;
 using rights::Operation;
 using rights::ResourceType;
 
-void list_local_transactions(CallPtr call, kafka::ListTransactionsRequest request,
-                             Reply<kafka::ListTransactionsResponse> reply) {
-    std::shared_ptr<const RE2> pattern;
-    if (const auto& text = request.transactional_id_pattern; text && !text->empty()) {
-        pattern = std::make_shared<const RE2>(*text, RE2::Quiet);
-        if (!pattern->ok()) {
-            kafka::ListTransactionsResponse refused;
-            refused.error_code = kafka::ErrorCode::invalid_regular_expression;
-            return reply(refused);
+using TransactionListing = coordination::Listing<transactions::ListedTransaction>;
+
+/// Fails if the pattern is invalid, or too costly for these ids.
+TransactionListing keep_matching_ids(TransactionListing all, const std::string& text,
+                                     const base::TimeLimit::Clock& cpu_clock) {
+    constexpr double max_seconds = 2;
+    constexpr uint64_t max_work_per_id = 100'000'000;
+    constexpr uint64_t work_per_step = 256;
+    constexpr auto refusal = kafka::ErrorCode::invalid_regular_expression;
+    base::TimeLimit time(cpu_clock, max_seconds);
+    const auto pattern = base::Regex::compile_name_pattern(text);
+    if (!pattern.ok()) return {refusal};
+    TransactionListing kept{.error = all.error};
+    auto& rows = kept.pages.emplace_back();
+    for (auto& page : all.pages) {
+        for (auto& row : page) {
+            const uint64_t work = pattern->max_work(row.transactional_id);
+            if (work > max_work_per_id || !time.allows(1 + work / work_per_step)) return {refusal};
+            if (pattern->matches_whole(row.transactional_id)) rows.push_back(std::move(row));
         }
     }
-    const auto visible = [call, pattern](const transactions::ListedTransaction& one) {
+    kept.size = rows.size();
+    return kept;
+}
+
+/// Calls `done` on the call's shard.
+void filter_off_shard(const Call& call, TransactionListing listing, std::string pattern,
+                      base::Function<void(TransactionListing)> done) {
+    FairWorker& worker = *call.services.pattern_worker;
+    auto job = [&worker, &home = call.local.shard, listing = std::move(listing),
+                pattern = std::move(pattern), done = std::move(done)](bool runs) mutable {
+        // Clients retry after this error.
+        TransactionListing result{.error = kafka::ErrorCode::coordinator_load_in_progress};
+        if (runs) result = keep_matching_ids(std::move(listing), pattern, worker.cpu_clock());
+        home.post([result = std::move(result), done = std::move(done)]() mutable {
+            done(std::move(result));
+        });
+    };
+    worker.run(user_for_turns(call.principal.get(), call.client_host), std::move(job));
+}
+
+void list_local_transactions(CallPtr call, kafka::ListTransactionsRequest request,
+                             Reply<kafka::ListTransactionsResponse> reply) {
+    const auto visible = [call](const transactions::ListedTransaction& one) {
         constexpr auto to_describe = kafka::right(ApiKey::list_transactions, Operation::describe,
                                                   ResourceType::transactional_id);
-        return (!pattern || RE2::FullMatch(one.transactional_id, *pattern)) &&
-               is_authorized(*call, to_describe, one.transactional_id);
+        return is_authorized(*call, to_describe, one.transactional_id);
     };
     auto respond = [call, unknown = transactions::unknown_states(request),
-                    reply = std::move(reply)](auto listing) mutable {
+                    reply = std::move(reply)](TransactionListing listing) mutable {
         const size_t rows = listing.size;
         reply.build(*call, rows, [unknown, listing = std::move(listing)]() mutable {
             kafka::ListTransactionsResponse response;
@@ -47,8 +79,13 @@ void list_local_transactions(CallPtr call, kafka::ListTransactionsRequest reques
             return response;
         });
     };
+    auto filter = [call, pattern = std::move(request.transactional_id_pattern).value_or(""),
+                   respond = std::move(respond)](TransactionListing listing) mutable {
+        if (pattern.empty()) return respond(std::move(listing));
+        filter_off_shard(*call, std::move(listing), std::move(pattern), std::move(respond));
+    };
     call->services.transactions.list(call->local.shard, std::move(request), visible,
-                                     std::move(respond));
+                                     std::move(filter));
 }
 
 void describe_local_transactions(CallPtr call, kafka::DescribeTransactionsRequest request,

@@ -130,8 +130,8 @@ void Service::catch_up(base::Function<void(base::Result<registry::Snapshot>)> do
 
 void Service::parse(registry::Snapshot state, const registry::Version& version,
                     base::Function<void(base::Result<registry::SchemaPtr>)> done) {
-    worker_.run([state = std::move(state), version,
-                 done = std::move(done)](registry::SchemaCache* cache) mutable {
+    worker_.run("console", [state = std::move(state), version,
+                            done = std::move(done)](registry::SchemaCache* cache) mutable {
         if (cache == nullptr) return done(worker_busy());
         const auto parsed = cache->parse(*state, version);
         if (parsed.ok()) done(parsed->schema);
@@ -262,8 +262,9 @@ api::Outcome Service::run(const Request& request, const registry::State& state,
 }
 
 void Service::run_on_worker(RequestPtr request, registry::Snapshot state, Writer::Done done) {
-    worker_.run([this, request = std::move(request), state = std::move(state),
-                 done = std::move(done)](registry::SchemaCache* cache) mutable {
+    const std::string user = request->caller.user();
+    worker_.run(user, [this, request = std::move(request), state = std::move(state),
+                       done = std::move(done)](registry::SchemaCache* cache) mutable {
         if (cache == nullptr) done(worker_busy());
         else done(run(*request, *state, cache));
     });
@@ -279,9 +280,10 @@ void Service::write(const RequestPtr& request) {
                 });
             });
     };
-    writer_.write(std::move(decide), [this, request](base::Result<api::Outcome> outcome) {
-        on_written(request, std::move(outcome));
-    });
+    writer_.write(request->caller.user(), std::move(decide),
+                  [this, request](base::Result<api::Outcome> outcome) {
+                      on_written(request, std::move(outcome));
+                  });
 }
 
 void Service::on_written(const RequestPtr& request, base::Result<api::Outcome> outcome) {

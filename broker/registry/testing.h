@@ -107,16 +107,18 @@ class FakeBroker {
                     done(registry::api::run(operation, {*state, options_, &cache_}));
                 });
         };
-        replayer.catch_up([this, result, decide](const base::Result<registry::Snapshot>& state) {
-            if (!state.ok()) {
-                *result = state.status();
-                return;
-            }
-            writer.write(decide, [result](const base::Result<registry::api::Outcome>& outcome) {
-                if (outcome.ok()) *result = outcome->response;
-                else *result = outcome.status();
+        replayer.catch_up(
+            [this, result, decide, user = user](const base::Result<registry::Snapshot>& state) {
+                if (!state.ok()) {
+                    *result = state.status();
+                    return;
+                }
+                writer.write(user, decide,
+                             [result](const base::Result<registry::api::Outcome>& outcome) {
+                                 if (outcome.ok()) *result = outcome->response;
+                                 else *result = outcome.status();
+                             });
             });
-        });
         return result;
     }
     /// Registers a schema that no other `n` yields, under the subject "s<n>".
@@ -127,6 +129,7 @@ class FakeBroker {
             R"({"schema":"{\"type\":\"fixed\",\"name\":\"F\",\"size\":)" + number + "}\"}");
     }
 
+    std::string user;  // of the next change
     FakeLog log;
     Replayer replayer;
     Writer writer;

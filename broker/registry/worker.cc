@@ -4,34 +4,12 @@
 
 namespace broker::schemas {
 
-void Worker::run(Job job) {
-    std::unique_lock lock(mutex_);
-    if (stopped_ || waiting_ >= kMaxWaiting) {
-        lock.unlock();
-        return job(nullptr);
-    }
-    ++waiting_;
-    // Posted under the lock, so that no job arrives after stop() has returned.
-    thread_.post([this, job = std::move(job), queued_at = thread_.now()]() mutable {
-        const bool runs = dequeue() && thread_.now() - queued_at <= kMaxWaitMs;
-        job(runs ? &cache_ : nullptr);
+void Worker::run(const std::string& user, Job job) {
+    jobs_.run(user, [this, job = std::move(job)](bool runs) mutable {
+        if (!runs) return job(nullptr);
+        cache_.time_limit() = base::TimeLimit(jobs_.cpu_clock(), kMaxJobSeconds);
+        job(&cache_);
     });
-}
-
-bool Worker::dequeue() {
-    const std::lock_guard lock(mutex_);
-    --waiting_;
-    return !stopped_;
-}
-
-void Worker::stop() {
-    const std::lock_guard lock(mutex_);
-    stopped_ = true;
-}
-
-size_t Worker::waiting() const {
-    const std::lock_guard lock(mutex_);
-    return waiting_;
 }
 
 }  // namespace broker::schemas

@@ -35,31 +35,38 @@ Writer::Writer(io::Shard& shard, Log& log, const View& view,
                std::function<base::TimestampMs()> clock)
     : shard_(shard), log_(log), view_(view), clock_(std::move(clock)) {}
 
-void Writer::write(Decide decide, Done done) {
+void Writer::write(const std::string& user, Decide decide, Done done) {
     if (stopped_) return done(base::unavailable("the broker is stopping"));
-    if (changes_.size() >= kMaxWaiting)
+    if (!waiting_.has_room(user, kMaxWaiting))
         return done(base::unavailable("too many changes are waiting; try again"));
-    changes_.push_back({std::move(decide), std::move(done), shard_.now() + kTimeoutMs});
-    if (changes_.size() > 1) return;
-    first_since_ = shard_.now();
-    deadline_timer_ = shard_.after(std::chrono::milliseconds(kTimeoutMs), [this] { expire(); });
+    waiting_.push(user, {std::move(decide), std::move(done), shard_.now() + kTimeoutMs});
+    if (current_) return;
+    begin_next();
     advance();
+}
+
+void Writer::begin_next() {
+    current_ = waiting_.pop();
+    current_since_ = shard_.now();
+    if (stopped_) return;
+    const std::chrono::milliseconds left(current_->deadline - shard_.now());
+    deadline_timer_ = shard_.after(left, [this] { expire(); });
 }
 
 void Writer::stop() {
     stopped_ = true;
     pause_.reset();
     if (proposal_) finish(unknown_outcome("the broker is stopping"));
-    while (!changes_.empty()) finish(base::unavailable("the broker is stopping"));
+    while (current_) finish(base::unavailable("the broker is stopping"));
 }
 
 void Writer::advance() {
-    if (stopped_ || changes_.empty() || deciding_ || sending_ || pause_) return;
+    if (stopped_ || !current_ || deciding_ || sending_ || pause_) return;
     if (proposal_) return send();
     if (!view_.loaded || view_.end < committed_end_ || gives_way()) return;
     deciding_ = true;
-    changes_.front().decide(view_.state, [this, change = finished_, view = view_](
-                                             base::Result<registry::api::Outcome> outcome) {
+    current_->decide(view_.state, [this, change = finished_,
+                                   view = view_](base::Result<registry::api::Outcome> outcome) {
         deciding_ = false;
         if (change == finished_) {
             if (outcome.ok() && !outcome->records.empty()) propose(*std::move(outcome), view);
@@ -73,7 +80,7 @@ void Writer::advance() {
 /// offsets that all brokers agree on, they pause for the changes that have been losing.
 bool Writer::gives_way() {
     if ((view_.end + 1) % kGiveWayEvery != 0 || view_.end == gave_way_at_ ||
-        shard_.now() - first_since_ >= kStarvingMs)
+        shard_.now() - current_since_ >= kStarvingMs)
         return false;
     gave_way_at_ = view_.end;
     pause_ = shard_.after(kGiveWayPause, [this] {
@@ -136,17 +143,14 @@ void Writer::on_replayed(const std::vector<BatchId>& batches) {
 }
 
 void Writer::finish(base::Result<registry::api::Outcome> result) {
-    Done done = std::move(changes_.front().done);
-    changes_.pop_front();
+    Done done = std::move(current_->done);
+    current_.reset();
+    waiting_.charge(static_cast<double>(1 + shard_.now() - current_since_));
     proposal_.reset();
     last_error_ = base::ok();
     ++finished_;
-    first_since_ = shard_.now();
     deadline_timer_.reset();
-    if (!changes_.empty() && !stopped_) {
-        const std::chrono::milliseconds left(changes_.front().deadline - shard_.now());
-        deadline_timer_ = shard_.after(left, [this] { expire(); });
-    }
+    if (!waiting_.empty()) begin_next();
     done(std::move(result));
 }
 

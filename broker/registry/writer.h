@@ -1,12 +1,13 @@
 #pragma once
 #include <atomic>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
+#include "base/fair_queue.h"
 #include "broker/registry/log.h"
 #include "broker/registry/replayer.h"
 #include "registry/api/api.h"
@@ -30,8 +31,8 @@ class Writer {
     Writer(io::Shard&, Log&, const View& view, std::function<base::TimestampMs()> clock);
 
     /// The view must have caught up since the request arrived, because a decision without records
-    /// is final.
-    void write(Decide, Done);
+    /// is final. Users take turns.
+    void write(const std::string& user, Decide, Done);
     /// Call with each new view.
     void on_replayed(const std::vector<BatchId>&);
     /// Fails all waiting and future changes. Stop the log too.
@@ -46,13 +47,14 @@ class Writer {
         Done done;
         base::InstantMs deadline = 0;
     };
-    /// The decision of the first change, while it is not known to be in the log or to have lost.
+    /// The decision of the current change, while it is not known to be in the log or to have lost.
     struct Proposal {
         registry::api::Outcome outcome;
         base::Bytes batch;
         BatchId id;
     };
 
+    void begin_next();
     void advance();
     bool gives_way();
     void propose(registry::api::Outcome, const View& decided_on);
@@ -65,9 +67,10 @@ class Writer {
     Log& log_;
     const View& view_;
     const std::function<base::TimestampMs()> clock_;
-    std::deque<Change> changes_;
-    uint64_t finished_ = 0;  // identifies the first change
-    base::InstantMs first_since_ = 0;
+    base::FairQueue<Change> waiting_;
+    std::optional<Change> current_;
+    uint64_t finished_ = 0;  // identifies the current change
+    base::InstantMs current_since_ = 0;
     std::optional<Proposal> proposal_;
     bool deciding_ = false;
     bool sending_ = false;

@@ -28,6 +28,15 @@ TEST_F(WriterTest, TheLoserOfARaceDecidesAgain) {
     EXPECT_EQ(a.writer.conflicts() + b.writer.conflicts(), 1);
 }
 
+TEST_F(WriterTest, UsersTakeTurns) {
+    for (int n = 1; n <= 10; ++n) a.add(n);
+    a.user = "another";
+    const auto last = a.add(11);
+    pass(500);
+    EXPECT_EQ(id_in(last), 2);
+    EXPECT_EQ(partition.batches.size(), 11);
+}
+
 TEST_F(WriterTest, ADeletionWhoseAckIsLostStillSucceeds) {
     a.add(1);
     pass(100);

@@ -9,6 +9,7 @@
 #include "broker/requests/schema_validator.h"
 #include "broker/requests/transaction_gate.h"
 #include "broker/requests/transaction_links.h"
+#include "broker/shard/fair_worker.h"
 #include "io/shard.h"
 #include "kafka/records/batch.h"
 #include "metadata/features.h"
@@ -136,7 +137,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
              .topic = topic.name,
              .rules = topic_rules.schemas,
              .batch = batch_,
-             .quick_verdict = schemas ? std::move(schemas->verdict()) : SchemaVerdict()},
+             .quick_verdict = schemas ? std::move(schemas->verdict()) : SchemaVerdict(),
+             .user = user_for_turns(request.principal, topic.name)},
             [self = shared_from_this(), acks,
              timeout](const std::optional<kafka::BatchRefused>& refused) {
                 if (refused) return self->reject(*refused);

@@ -9,6 +9,7 @@
 
 #include "base/bytes.h"
 #include "base/function.h"
+#include "broker/access/principal.h"
 #include "broker/requests/planned_moves.h"
 #include "broker/requests/refused_batches.h"
 #include "broker/requests/resolve.h"
@@ -56,6 +57,8 @@ struct AppendRequest {
     /// condition of schemas::Log::append(), and is otherwise rejected with OFFSET_OUT_OF_RANGE.
     bool from_broker = false;
     std::optional<Sender> sender = std::nullopt;
+    /// Null for the broker itself. It must live until the batch is done.
+    const Principal* principal = nullptr;
 };
 
 struct AppendOutcome {

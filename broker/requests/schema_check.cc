@@ -42,12 +42,13 @@ kafka::BatchRefused schema_refusal(std::vector<kafka::RecordError> errors) {
 }
 
 SchemaCheck::SchemaCheck(const SchemaRules& rules, const registry::State& state, Parser parser,
-                         Decoding decoding)
+                         Decoding decoding, base::TimeLimit::Clock cpu_clock)
     : state_(state),
       parser_(std::move(parser)),
       decoding_(decoding),
       key_{rules.key, "key", "__key_schema_id"},
-      value_{rules.value, "value", "__value_schema_id"} {}
+      value_{rules.value, "value", "__value_schema_id"},
+      time_(std::move(cpu_clock), min_seconds) {}
 
 void SchemaCheck::visit(const kafka::Record& record, int32_t index) {
     index_ = index;
@@ -129,8 +130,17 @@ void SchemaCheck::check_framed(Part& part, const registry::Framed& framed) {
                                                  id, base::message(name.status())));
         if (!is_registered(part, id, *std::move(name))) return;
     }
-    if (!decodes) return;
-    const base::Status status = schema->validate(framed.payload);
+    if (decodes) decode(part, *schema, framed);
+}
+
+void SchemaCheck::decode(const Part& part, const registry::Schema& schema,
+                         const registry::Framed& framed) {
+    constexpr size_t bytes_per_step = 16;
+    const int32_t id = framed.schema_id;
+    allow_time_for(framed.payload.size());
+    if (!time_.allows(1 + framed.payload.size() / bytes_per_step)) return give_up(part);
+    const base::Status status = schema.validate_within(framed.payload, time_);
+    if (time_.exceeded()) return give_up(part);
     if (absl::IsFailedPrecondition(status))
         add_invalid(part, fmt::format("has schema id {}, which strict validation does not fully "
                                       "support, so {}, or validate by id only",
@@ -139,6 +149,18 @@ void SchemaCheck::check_framed(Part& part, const registry::Framed& framed) {
         add_invalid(part, fmt::format("does not match its schema, id {}: {}; encode it with that "
                                       "schema, or put the right id before it",
                                       id, base::message(status)));
+}
+
+void SchemaCheck::allow_time_for(size_t bytes) {
+    time_.set_seconds(
+        std::min(time_.seconds() + seconds_per_byte * static_cast<double>(bytes), max_seconds));
+}
+
+void SchemaCheck::give_up(const Part& part) {
+    add_invalid(part, fmt::format("is in a batch that takes more than {:.1f} s of CPU time to "
+                                  "validate; send smaller batches, or simplify the schema",
+                                  time_.seconds()));
+    errors_ = kafka::max_record_errors;
 }
 
 bool SchemaCheck::is_registered(Part& part, int32_t id, std::string record_name) {
@@ -172,13 +194,20 @@ const registry::Schema* SchemaCheck::schema_of(const Part& part, int32_t id) {
             return nullptr;
         }
         if (schema_bytes_ > max_schema_bytes) {
-            add_invalid(part, fmt::format("is in a batch whose schemas have more than {} bytes in "
-                                          "all; send smaller batches",
+            add_invalid(part, fmt::format("is in a batch whose schemas take more than {} bytes of "
+                                          "memory; send smaller batches",
                                           max_schema_bytes));
             return nullptr;
         }
+        if (!time_.allows_long_work()) {
+            give_up(part);
+            return nullptr;
+        }
         found = schemas_.emplace(id, parser_(*version)).first;
-        if (found->second.ok()) schema_bytes_ += found->second->bytes;
+        if (found->second.ok()) {
+            schema_bytes_ += found->second->memory_bytes;
+            allow_time_for(found->second->bytes);
+        }
     }
     const auto& parsed = found->second;
     if (!parsed.ok()) {

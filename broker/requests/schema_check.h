@@ -9,6 +9,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
+#include "base/time_limit.h"
 #include "broker/shard/topic_rules.h"
 #include "kafka/records/records.h"
 #include "kafka/records/validate.h"
@@ -41,11 +42,16 @@ class SchemaCheck : public kafka::RecordVisitor {
     using Parser = std::function<base::Result<Parsed>(const registry::Version&)>;
     enum class Decoding : uint8_t { skipped, done };
 
-    /// Of the texts of all schemas that one batch needs parsed.
-    static constexpr size_t max_schema_bytes = size_t{16} << 20;
+    /// Of the memory of all schemas that one batch needs parsed.
+    static constexpr size_t max_schema_bytes = size_t{128} << 20;
+    /// The CPU time of a batch grows with the bytes of its records and schemas.
+    static constexpr double min_seconds = 1;
+    static constexpr double seconds_per_byte = 1e-6;
+    static constexpr double max_seconds = 5;
 
-    /// The rules and the state must outlive it.
-    SchemaCheck(const SchemaRules&, const registry::State&, Parser, Decoding);
+    /// The rules and the state must outlive it. Without a clock, its time is not limited.
+    SchemaCheck(const SchemaRules&, const registry::State&, Parser, Decoding,
+                base::TimeLimit::Clock cpu_clock = nullptr);
 
     void visit(const kafka::Record&, int32_t index) override;
     /// Visits all records of a batch that has passed validate_batch().
@@ -68,6 +74,9 @@ class SchemaCheck : public kafka::RecordVisitor {
     void check(Part&, base::View data, const kafka::RecordHeaders&);
     void check_with_header(Part&, base::View header, base::View data);
     void check_framed(Part&, const registry::Framed&);
+    void decode(const Part&, const registry::Schema&, const registry::Framed&);
+    void allow_time_for(size_t bytes);
+    void give_up(const Part&);
     /// These two record the error when they fail.
     bool is_registered(Part&, int32_t id, std::string record_name);
     const registry::Schema* schema_of(const Part&, int32_t id);
@@ -81,6 +90,7 @@ class SchemaCheck : public kafka::RecordVisitor {
     Part value_;
     absl::flat_hash_map<int32_t, base::Result<Parsed>> schemas_;
     size_t schema_bytes_ = 0;
+    base::TimeLimit time_;
     int32_t index_ = 0;  // of the current record
     size_t errors_ = 0;
     SchemaVerdict verdict_;

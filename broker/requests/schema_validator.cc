@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "broker/schema_registry.h"
+#include "broker/shard/fair_worker.h"
 #include "io/run_on.h"
 #include "spdlog/spdlog.h"
 
@@ -11,8 +12,8 @@ namespace broker {
 
 namespace {
 
-/// Of the texts of the parsed schemas that a shard keeps.
-constexpr size_t kMaxParsedBytesPerShard = size_t{4} << 20;
+/// Of the memory of the parsed schemas that a shard keeps.
+constexpr size_t kMaxParsedBytesPerShard = size_t{32} << 20;
 
 kafka::BatchRefused validator_stopped() {
     return {kafka::ErrorCode::not_leader_or_follower, "the broker is stopping", {}};
@@ -32,12 +33,16 @@ struct SchemaValidator::Pending {
 };
 
 struct SchemaValidator::Worker {
+    explicit Worker(const base::TimeLimit::Clock& cpu_clock) : jobs(thread->at(0), {}, cpu_clock) {}
+
     registry::SchemaCache cache;  // used only on `thread`
     std::unique_ptr<io::Shards> thread = io::Shards::start(1, 0);
+    FairWorker jobs;  // unlimited, because the requests that wait have a limit on their memory
 };
 
-SchemaValidator::SchemaValidator(size_t shards, SchemaRegistry& registry)
-    : registry_(registry), shard_states_(shards) {}
+SchemaValidator::SchemaValidator(size_t shards, SchemaRegistry& registry,
+                                 base::TimeLimit::Clock cpu_clock)
+    : registry_(registry), cpu_clock_(std::move(cpu_clock)), shard_states_(shards) {}
 
 SchemaValidator::~SchemaValidator() = default;
 
@@ -113,38 +118,40 @@ void SchemaValidator::on_caught_up(const PendingPtr& pending,
 void SchemaValidator::check_on_worker(const PendingPtr& pending,
                                       const registry::Snapshot& current) {
     auto& state = shard_states_[pending->shard.index()];
-    if (!state.worker) state.worker = std::make_shared<Worker>();
+    if (!state.worker) state.worker = std::make_shared<Worker>(cpu_clock_);
     auto& cache = state.worker->cache;
-    state.worker->thread->at(0).post([this, pending, &state, &cache, current] {
-        const SchemaRules& rules = *pending->request.rules;
-        const bool has_record_names = rules.key.strategy != SubjectStrategy::topic ||
-                                      rules.value.strategy != SubjectStrategy::topic;
-        ParsedSchemas used;
-        const auto parse = [&](const registry::Version& version) {
-            auto parsed = cache.parse(*current, version);
-            if (parsed.ok() && has_record_names)
-                used[version.schema.get()] = {version.schema, *parsed};
-            return parsed;
-        };
-        SchemaCheck check(rules, *current, parse, SchemaCheck::Decoding::done);
-        check.visit_all(pending->request.batch);
-        pending->shard.post([this, pending, &state, used = std::move(used),
-                             verdict = std::move(check.verdict())]() mutable {
-            if (state.stopped) return;
-            keep_parsed(state, used);
-            on_verdict(pending, std::move(verdict), /*is_quick=*/false);
+    state.worker->jobs.run(
+        pending->request.user, [this, pending, &state, &cache, current](bool runs) {
+            if (!runs) return;  // stop() rejects it
+            const SchemaRules& rules = *pending->request.rules;
+            const bool has_record_names = rules.key.strategy != SubjectStrategy::topic ||
+                                          rules.value.strategy != SubjectStrategy::topic;
+            ParsedSchemas used;
+            const auto parse = [&](const registry::Version& version) {
+                auto parsed = cache.parse(*current, version);
+                if (parsed.ok() && has_record_names)
+                    used[version.schema.get()] = {version.schema, *parsed};
+                return parsed;
+            };
+            SchemaCheck check(rules, *current, parse, SchemaCheck::Decoding::done, cpu_clock_);
+            check.visit_all(pending->request.batch);
+            pending->shard.post([this, pending, &state, used = std::move(used),
+                                 verdict = std::move(check.verdict())]() mutable {
+                if (state.stopped) return;
+                keep_parsed(state, used);
+                on_verdict(pending, std::move(verdict), /*is_quick=*/false);
+            });
         });
-    });
 }
 
 void SchemaValidator::keep_parsed(ShardState& state, const ParsedSchemas& schemas) {
     for (const auto& [stored, entry] : schemas) {
         if (state.parsed.contains(stored)) continue;
-        if (state.parsed_bytes + entry.second.bytes > kMaxParsedBytesPerShard) {
+        if (state.parsed_bytes + entry.second.memory_bytes > kMaxParsedBytesPerShard) {
             state.parsed.clear();
             state.parsed_bytes = 0;
         }
-        state.parsed_bytes += entry.second.bytes;
+        state.parsed_bytes += entry.second.memory_bytes;
         state.parsed[stored] = entry;
     }
 }
@@ -178,7 +185,10 @@ void SchemaValidator::stop(io::Shards& shards) {
             return std::exchange(state.worker, nullptr);
         });
         // It reads the batches, which their callbacks release.
-        if (worker) worker->thread->stop();
+        if (worker) {
+            worker->jobs.stop();
+            worker->thread->stop();
+        }
         io::run_on(shards.at(s), [&state] {
             for (const auto& [key, queue] : std::exchange(state.queues, {}))
                 for (const auto& pending : queue)

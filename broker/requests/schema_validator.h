@@ -12,6 +12,7 @@
 #include "base/ids.h"
 #include "broker/requests/schema_check.h"
 #include "broker/shard/log_limiter.h"
+#include "io/process.h"
 #include "io/shard.h"
 
 namespace broker {
@@ -22,7 +23,7 @@ class SchemaRegistry;
 ///
 /// Most batches are decided on their connection's shard, by quick_check(). The others go to
 /// validate(), which catches up with the registry if an id is unknown, and parses and decodes on a
-/// worker thread. Each shard starts its worker when it first needs it.
+/// worker thread, where users take turns. Each shard starts its worker when it first needs it.
 ///
 /// One validator serves all shards. Calls and callbacks run on the shard that is passed.
 class SchemaValidator {
@@ -37,11 +38,14 @@ class SchemaValidator {
         /// Has passed validate_batch(), and stays unchanged until the callback.
         kafka::BatchBytes batch;
         SchemaVerdict quick_verdict;
+        /// From user_for_turns().
+        std::string user = {};
     };
     /// Nothing: the batch may be appended.
     using Callback = base::Function<void(const std::optional<kafka::BatchRefused>&)>;
 
-    SchemaValidator(size_t shards, SchemaRegistry&);
+    SchemaValidator(size_t shards, SchemaRegistry&,
+                    base::TimeLimit::Clock cpu_clock = io::thread_cpu_seconds);
     ~SchemaValidator();
 
     /// A visitor for validate_batch() that neither parses nor decodes. Valid until the next call.
@@ -87,6 +91,7 @@ class SchemaValidator {
     void finish(const PendingPtr&, std::optional<kafka::BatchRefused>);
 
     SchemaRegistry& registry_;
+    const base::TimeLimit::Clock cpu_clock_;
     std::vector<ShardState> shard_states_;  // by shard
 };
 

@@ -137,7 +137,8 @@ class SchemaValidatorTest : public testing::Test {
     bool needed_worker = false;
     std::unique_ptr<io::Shards> shards = io::Shards::start(1, 0);
     io::Shard& shard = shards->at(0);
-    SchemaValidator validator{1, schemas};
+    double cpu_seconds = 0, seconds_per_reading = 0;
+    SchemaValidator validator{1, schemas, [this] { return cpu_seconds += seconds_per_reading; }};
 };
 
 TEST_F(SchemaValidatorTest, KnownIdsAndMissingFramesAreDecidedOnTheShard) {
@@ -207,6 +208,14 @@ TEST_F(SchemaValidatorTest, StrictRulesDecodeEveryRecordOffTheShard) {
                 ElementsAre(HasSubstr("1: the record's value does not match its schema, id 1")));
     EXPECT_THAT(errors_of(submit(std::vector(1000, framed_value(1, "")))),
                 testing::SizeIs(kafka::max_record_errors));
+}
+
+TEST_F(SchemaValidatorTest, TheRecordsOfABatchShareALimitOnTime) {
+    rules.value.strict = true;
+    seconds_per_reading = 0.4;
+    EXPECT_THAT(errors_of(submit(std::vector(5000, framed_value(1)))),
+                ElementsAre(HasSubstr("is in a batch that takes more than 1.0 s of CPU time")));
+    EXPECT_EQ(code_of(submit(std::vector(100, framed_value(1)))), accepted);
 }
 
 TEST_F(SchemaValidatorTest, RecordNamesNeedTheWorkerOnlyOnce) {

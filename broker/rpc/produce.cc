@@ -249,6 +249,7 @@ void Produce::append() {
     AppendRequest request{
         .topic = ask_.topic.ref(), .partition = at_.index, .acks = ask_.acks, .timeout = left()};
     request.from_broker = from_broker();
+    request.principal = call_->principal.get();
     if (is_from_previous_leader()) request.sender = Sender{*ask_.forwarded_for, /*forwarded=*/true};
     request.guards_order = differs(*call_, config::Difference::order_at_new_leader);
     request.waits_for_topic = differs(*call_, config::Difference::wait_for_new_topic);

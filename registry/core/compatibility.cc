@@ -55,7 +55,7 @@ base::Result<Findings> compare_pair(const Schema& proposed, const Schema& old, i
 Checked<Findings> compare_with(const Workspace& work, const Candidate& candidate,
                                const Config& config, const std::vector<const Version*>& versions) {
     if (config.compatibility == Compatibility::none) return Findings();
-    Budget budget(work.options.max_comparison_steps);
+    Budget budget(work.options.max_comparison_steps, &work.cache.time_limit());
     size_t bytes = 0;
     for (const Version* version : versions) {
         // Findings and errors quote the types that the version refers to.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -11,8 +12,19 @@ namespace registry {
 
 namespace {
 
-/// Counts for each entry, so that many tiny schemas can't fill memory either.
-constexpr size_t kCacheEntryBytes = 256;
+/// Of a parsed schema, however small.
+constexpr size_t kMinParsedBytes = 4 << 10;
+
+/// The memory of a parsed text follows the number of its values or declarations more than its size.
+size_t parsed_text_bytes(SchemaType type, std::string_view text) {
+    constexpr std::string_view punctuation = "{[,:;=";
+    size_t parts = std::ranges::count_if(
+        text, [&](char c) { return punctuation.find(c) != std::string_view::npos; });
+    if (type != SchemaType::Protobuf) return 4 * text.size() + 160 * parts;
+    const bool is_base64 = text.find_first_of("{;") == std::string_view::npos;
+    if (is_base64) parts = text.size() / 4;
+    return 4 * text.size() + 512 * parts;
+}
 
 /// A schema whose references are being resolved.
 struct Referrer {
@@ -66,19 +78,25 @@ base::Result<SchemaCache::Parsed> SchemaCache::parse(const State& state, const V
         entries_.splice(entries_.begin(), entries_, found->second);
         return found->second->parsed;
     }
+    if (!time_limit_.allows_long_work()) return out_of_time(time_limit_);
     ASSIGN_OR_RETURN(const std::vector<ResolvedReference> references,
                      resolve_references(state, version.subject, stored.references, limits_));
-    Parsed parsed{.bytes = stored.text.size()};
-    for (const ResolvedReference& reference : references) parsed.bytes += reference.text.size();
+    Parsed parsed{.bytes = stored.text.size(),
+                  .memory_bytes = kMinParsedBytes + parsed_text_bytes(stored.type, stored.text)};
+    for (const ResolvedReference& reference : references) {
+        parsed.bytes += reference.text.size();
+        parsed.memory_bytes += parsed_text_bytes(stored.type, reference.text);
+    }
     ASSIGN_OR_RETURN(
         parsed.schema,
         parse_schema(stored.type, {stored.text, references, Strictness::Stored}, limits_));
+    parsed.memory_bytes += parsed.schema->pattern_bytes();
 
     entries_.push_front({version.schema, parsed});
     by_schema_[&stored] = entries_.begin();
-    bytes_ += parsed.bytes + kCacheEntryBytes;
-    while (bytes_ > max_bytes_) {
-        bytes_ -= entries_.back().parsed.bytes + kCacheEntryBytes;
+    bytes_ += parsed.memory_bytes;
+    while (bytes_ > max_bytes_ && entries_.size() > 1) {
+        bytes_ -= entries_.back().parsed.memory_bytes;
         by_schema_.erase(entries_.back().stored.get());
         entries_.pop_back();
     }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/status.h"
+#include "base/time_limit.h"
 #include "registry/core/state.h"
 #include "registry/formats/schema.h"
 
@@ -22,20 +23,23 @@ base::Result<std::vector<ResolvedReference>> resolve_references(const State&,
 /// thread that parses. It works with any snapshot, also an older one.
 class SchemaCache {
   public:
-    /// `max_bytes` counts text. A parsed schema takes several times as much.
-    explicit SchemaCache(const Limits& limits = {}, size_t max_bytes = size_t{4} << 20)
+    /// `max_bytes` limits the sum of Parsed::memory_bytes. The newest schema is kept in any case.
+    explicit SchemaCache(const Limits& limits = {}, size_t max_bytes = size_t{64} << 20)
         : limits_(limits), max_bytes_(max_bytes) {}
     SchemaCache(SchemaCache&&) = default;
     SchemaCache& operator=(SchemaCache&&) = default;
 
     struct Parsed {
         SchemaPtr schema;
-        size_t bytes = 0;  // of its text and those of its references
+        size_t bytes = 0;         // of its text and those of its references
+        size_t memory_bytes = 0;  // a high estimate
     };
-    /// Slow on a miss, so not for a shard.
+    /// Slow on a miss, so not for a shard. A miss fails once time_limit() is exceeded.
     base::Result<Parsed> parse(const State&, const Version&);
 
     size_t bytes() const { return bytes_; }
+    /// Of the request that the thread is working on; none unless its owner sets one.
+    base::TimeLimit& time_limit() { return time_limit_; }
 
   private:
     struct Entry {
@@ -46,6 +50,7 @@ class SchemaCache {
     Limits limits_;
     size_t max_bytes_;
     size_t bytes_ = 0;
+    base::TimeLimit time_limit_;
     std::list<Entry> entries_;  // most recently used first
     std::map<const StoredSchema*, std::list<Entry>::iterator> by_schema_;
 };

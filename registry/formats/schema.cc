@@ -15,7 +15,12 @@ std::optional<SchemaType> type_named(std::string_view name) {
     return std::nullopt;
 }
 
+base::Status out_of_time(const base::TimeLimit& time) {
+    return base::exhausted(fmt::format("it takes more than {:.1f} s of CPU time", time.seconds()));
+}
+
 base::Status Budget::error() const {
+    if (is_out_of_time()) return out_of_time(*time_);
     return base::exhausted(
         fmt::format("comparing the schemas takes more than {} steps; simplify the schema, or set "
                     "the subject's compatibility to NONE",

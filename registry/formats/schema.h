@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "base/status.h"
+#include "base/time_limit.h"
 
 /// Schemas in the formats that a registry stores. Unless stated otherwise, an error is
 /// kInvalidArgument (the input is wrong) or kResourceExhausted (it exceeds a limit). All have a
@@ -48,21 +49,30 @@ inline constexpr size_t kMaxIncompatibilities = 20;
 /// fields or values, and takes about constant time and memory.
 class Budget {
   public:
-    explicit Budget(uint64_t steps = 2'000'000) : limit_(steps) {}
+    /// `time`, if any, must outlive it, and exhausts it too.
+    explicit Budget(uint64_t steps = 2'000'000, base::TimeLimit* time = nullptr)
+        : limit_(steps), time_(time) {}
 
     /// False from the first call that exceeds the limit.
     [[nodiscard]] bool spend(uint64_t steps = 1) {
         spent_ += steps;
-        return !exhausted();
+        return has_time_for(steps) && spent_ <= limit_;
     }
-    bool exhausted() const { return spent_ > limit_; }
+    /// For work that may take as long as `steps`, but seldom does. It spends none.
+    [[nodiscard]] bool has_time_for(uint64_t steps) { return !time_ || time_->allows(steps); }
+    bool exhausted() const { return spent_ > limit_ || is_out_of_time(); }
+    bool is_out_of_time() const { return time_ && time_->exceeded(); }
     /// The error of a comparison that exhausted this budget.
     base::Status error() const;
 
   private:
     uint64_t limit_;
     uint64_t spent_ = 0;
+    base::TimeLimit* time_;
 };
+
+/// The error of work that was given up at this limit.
+base::Status out_of_time(const base::TimeLimit&);
 
 /// One reason why a reader can't read what a writer wrote.
 struct Incompatibility {
@@ -127,9 +137,12 @@ class Schema {
     /// For a writer with the same normalized text.
     virtual IndexMatch match_indexes(const Schema&) const { return IndexMatch::Same; }
 
+    /// The memory that its compiled patterns may take, which its text says little about.
+    virtual size_t pattern_bytes() const { return 0; }
+
     /// The names in it and its references that Strictness::New rejects.
     virtual Names invalid_names() const { return {}; }
-    /// The parts of it that no record can be checked against, each as a message for the user.
+    /// The parts of it that validation or a comparison does not cover, as messages for the user.
     virtual std::vector<std::string> warnings() const { return {}; }
 
     /// Empty if this schema can read everything that `writer` can write. Schemas of different
@@ -141,6 +154,10 @@ class Schema {
     /// Whether `payload` is exactly one record of this schema, in time linear in its size.
     /// kFailedPrecondition if it needs a part of the schema that can't be checked.
     virtual base::Status validate(base::View payload) const = 0;
+    /// The same, but it gives up at `time` if the schema can make each byte costly.
+    virtual base::Status validate_within(base::View payload, base::TimeLimit& /*time*/) const {
+        return validate(payload);
+    }
     /// The name by which RecordNameStrategy finds the subject: Avro's or Protobuf's full name of
     /// the payload's type, or JSON Schema's `title`.
     virtual base::Result<std::string> record_name(base::View payload) const = 0;

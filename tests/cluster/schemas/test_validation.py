@@ -1,6 +1,7 @@
 """Topics that validate their records against the schema registry."""
 
 import gzip
+import json
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
@@ -149,6 +150,17 @@ def test_a_pattern_that_cannot_run_is_not_blamed_on_the_record(brokers: Cluster)
     assert outcome.error == INVALID_RECORD
     assert "RE2 can't run the pattern" in outcome.record_errors[0]
     assert outcome.record_errors[0].endswith("simplify it in the schema, or validate by id only")
+
+
+def test_a_batch_has_one_limit_on_its_time(brokers: Cluster) -> None:
+    topic = Topic(brokers, "costly", STRICT)
+    doubling = [{"allOf": [{"$ref": f"#/x/{level + 1}"}] * 2} for level in range(15)]
+    schema_id = registry_of(brokers).register("costly-value", json.dumps({"$ref": "#/x/0", "x": [*doubling, {}]}), "JSON")
+    value = framed(schema_id, b"1")
+    assert topic.produce(batch(value)).error == 0
+    outcome = topic.produce(batch(*[value] * 30_000))
+    assert outcome.error == INVALID_RECORD
+    assert "s of CPU time to validate; send smaller batches" in outcome.message
 
 
 @pytest.mark.parametrize("broker", [0, 1], ids=["at the leader", "forwarded"])

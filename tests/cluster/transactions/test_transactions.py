@@ -238,7 +238,8 @@ def test_transactions_are_listed_and_described(connection):
     assert list_ids(connection, "shown-.") == (NONE, [], {"shown-1": "Ongoing", "shown-2": "Empty"})
     assert list_ids(connection, "shown") == (NONE, [], {}), "the pattern is of the whole id"
     assert list_ids(connection, "shown-.", ["Ongoing", "Nonsense"]) == (NONE, ["Nonsense"], {"shown-1": "Ongoing"})
-    assert list_ids(connection, "(")[0] == INVALID_PATTERN
+    for refused in ("(", "(?i)" + r"\PL" * 2000, "a{0,1000}" * 9):
+        assert list_ids(connection, refused)[0] == INVALID_PATTERN
     assert describe(connection, "shown-1") == (NONE, "Ongoing")
     assert describe(connection, "nobody")[0] == NO_SUCH_ID
     assert end(connection, *transaction, commit=False) == NONE
