@@ -344,7 +344,8 @@ Effects Groups::delete_group(Now now, const std::string& id, RequestId to) {
     else if (is_writing(id)) result.error_code = ErrorCode::coordinator_load_in_progress;
     // delete_share_offsets() has not succeeded.
     else if (const auto* shared = find_share(id); shared != nullptr && shared->has_state())
-        result.error_code = ErrorCode::coordinator_not_available;
+        result = {id, ErrorCode::coordinator_not_available,
+                  "The state of the share group's partitions could not be deleted. Try again."};
     if (result.error_code != ErrorCode::none) {
         turn.answer(to, std::move(response));
         return std::move(turn.effects);

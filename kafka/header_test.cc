@@ -119,7 +119,7 @@ TEST(Header, RefusesWhatIsKnownButNotServed) {
 }
 
 TEST(Header, ApiVersionsOfAnyVersionCanBeAnswered) {
-    for (const int16_t version : {5, 99, 32767, -1}) {
+    for (const int16_t version : {6, 99, 32767, -1}) {
         Encoded frame = encode_request(9, "new", ApiVersionsRequest{}, 4);
         base::store_be(frame.bytes.data() + 6, version);
         const auto request = read_request(body_of(frame));

@@ -45,7 +45,7 @@ TEST(Negotiation, AnUnknownVersionIsAnsweredInVersionZero) {
     const base::Bytes expected = {
         std::byte{0}, std::byte{35},                              // error
         std::byte{0}, std::byte{0},  std::byte{0}, std::byte{1},  // one row
-        std::byte{0}, std::byte{18}, std::byte{0}, std::byte{0}, std::byte{0}, std::byte{4}};
+        std::byte{0}, std::byte{18}, std::byte{0}, std::byte{0}, std::byte{0}, std::byte{5}};
     EXPECT_EQ(answer.bytes, expected);
 }
 

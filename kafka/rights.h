@@ -173,6 +173,7 @@ inline constexpr auto api_rights = [] {
         {ApiKey::share_group_heartbeat, on_topic(describe)},  // for all subscribed topics
         {ApiKey::add_raft_voter, on_cluster(alter)},
         {ApiKey::remove_raft_voter, on_cluster(alter)},
+        {ApiKey::unregister_controller, on_cluster(alter)},
         {ApiKey::consumer_group_describe, on_group(describe)},
         {ApiKey::consumer_group_describe, on_topic(describe)},
         {ApiKey::share_group_describe, on_group(describe)},

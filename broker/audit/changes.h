@@ -38,6 +38,7 @@
     X(RemoveRaftVoter)                  \
     X(RenewDelegationToken)             \
     X(UnregisterBroker)                 \
+    X(UnregisterController)             \
     X(UpdateFeatures)
 
 /// The changes that a leader or a coordinator makes. Their denials, like those of reads, are

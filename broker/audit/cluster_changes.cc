@@ -205,4 +205,9 @@ void describe(const kafka::RemoveRaftVoterRequest& request,
     sink.add({"controller", std::to_string(request.voter_id), {}, response.error_code});
 }
 
+void describe(const kafka::UnregisterControllerRequest& request,
+              const kafka::UnregisterControllerResponse& response, const ChangeSink& sink) {
+    sink.add({"controller", std::to_string(request.controller_id), {}, response.error_code});
+}
+
 }  // namespace broker::audit

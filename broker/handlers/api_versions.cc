@@ -8,14 +8,28 @@
 
 namespace broker::handlers {
 
+namespace {
+
+kafka::ErrorCode api_versions_error(const Call& call, const kafka::ApiVersionsRequest& request) {
+    if (call.version >= 3 && (!kafka::valid_software_text(request.client_software_name) ||
+                              !kafka::valid_software_text(request.client_software_version)))
+        return kafka::ErrorCode::invalid_request;
+    if (request.cluster_id.has_value() != (request.node_id != -1))
+        return kafka::ErrorCode::invalid_request;
+    if (!request.cluster_id) return kafka::ErrorCode::none;
+    const Settings& settings = call.services.settings;
+    // Behind one address, any broker may get the connection that was meant for another.
+    const bool is_expected = request.cluster_id == call.local.image->cluster_id() &&
+                             (settings.single_endpoint || request.node_id == settings.id.value);
+    return is_expected ? kafka::ErrorCode::none : kafka::ErrorCode::rebootstrap_required;
+}
+
+}  // namespace
+
 void api_versions(CallPtr call, kafka::ApiVersionsRequest request,
                   Reply<kafka::ApiVersionsResponse> reply) {
-    if (call->version >= 3 && (!kafka::valid_software_text(request.client_software_name) ||
-                               !kafka::valid_software_text(request.client_software_version))) {
-        kafka::ApiVersionsResponse refused;
-        refused.error_code = kafka::ErrorCode::invalid_request;
-        return reply(refused);
-    }
+    if (const auto error = api_versions_error(*call, request); error != kafka::ErrorCode::none)
+        return reply({.error_code = error});
     auto response = kafka::served_api_versions();
     const auto& image = *call->local.image;
     response.finalized_features_epoch = image.position().index;

@@ -235,6 +235,7 @@ PASSED_ON(update_features, alter, UpdateFeatures)
 PASSED_ON(unregister_broker, alter, UnregisterBroker)
 PASSED_ON(add_raft_voter, alter, AddRaftVoter)
 PASSED_ON(remove_raft_voter, alter, RemoveRaftVoter)
+PASSED_ON(unregister_controller, alter, UnregisterController)
 PASSED_ON(alter_deleted_topic, alter, AlterDeletedTopic)
 PASSED_ON(describe_deleted_topics, describe, DescribeDeletedTopics)
 #undef PASSED_ON

@@ -13,6 +13,7 @@
 #include "kafka/messages/leave_group.h"
 #include "kafka/messages/list_groups.h"
 #include "kafka/messages/sync_group.h"
+#include "metadata/features.h"
 
 namespace broker::handlers {
 
@@ -133,6 +134,10 @@ void delete_groups(CallPtr call, kafka::DeleteGroupsRequest request,
     static constexpr auto group_id = &Response::DeletableGroupResult::group_id;
     auto refused = remove_denied(*call, to_delete, request.groups_names, group_id);
     reply = with_denied_rows(std::move(refused), &Response::results, std::move(reply));
+    // The request may be passed on to brokers of releases that lack version 3, which adds only the
+    // error messages. `reply` keeps the client's version.
+    if (!metadata::safeguards_served(*call->local.image))
+        call->version = std::min<kafka::Version>(call->version, 2);
     ask_all(std::move(call), std::move(request), std::move(reply), delete_own_groups,
             [](Response& all, const Response& part) {
                 add_coordinated(all.results, part.results, group_id);

@@ -299,6 +299,7 @@ std::vector<Row> rows() {
         row(unregister_broker, 0, nothing, {cluster(Op::alter)}),
         row(add_raft_voter, 0, nothing, {cluster(Op::alter)}),
         row(remove_raft_voter, 0, nothing, {cluster(Op::alter)}),
+        row(unregister_controller, 0, nothing, {cluster(Op::alter)}),
         row(alter_link, 0,
             [](auto& r, auto&) { r.action = kafka::AlterLinkRequest::Action::pause; },
             {cluster(Op::alter)}),

@@ -66,6 +66,7 @@
     X(unregister_broker, changes, UnregisterBroker)                         \
     X(add_raft_voter, changes, AddRaftVoter)                                \
     X(remove_raft_voter, changes, RemoveRaftVoter)                          \
+    X(unregister_controller, changes, UnregisterController)                 \
     X(alter_replica_log_dirs, changes, AlterReplicaLogDirs)                 \
     X(create_delegation_token, changes, CreateDelegationToken)              \
     X(renew_delegation_token, changes, RenewDelegationToken)                \

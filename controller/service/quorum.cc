@@ -156,4 +156,25 @@ Decided<kafka::RemoveRaftVoterResponse> decide(Service::Core& core,
     return change_voters(core, request, remove_voter);
 }
 
+/// A controller has no registration besides its place in the quorum.
+Decided<kafka::UnregisterControllerResponse> decide(
+    Service::Core& core, const kafka::UnregisterControllerRequest& request) {
+    const auto& configuration = core.quorum().raft().configuration();
+    const std::string name = "controller " + std::to_string(request.controller_id);
+    const auto member = configuration.find_id(request.controller_id);
+    if (member && (configuration.has_voter(*member) || configuration.promised.contains(*member)))
+        return {{},
+                refused(request, {ErrorCode::invalid_request,
+                                  name + " is a voter; remove it from the voters first"})};
+    if (!member || core.is_mere_broker(*member))
+        return {{},
+                refused(request,
+                        {ErrorCode::controller_id_not_registered, name + " is not registered"})};
+    Decided<kafka::UnregisterControllerResponse> out{{}, {.error_message = std::nullopt}};
+    // A broker follows the metadata as a learner, until it is unregistered too.
+    if (core.state().image.broker(base::BrokerId{member->id}) == nullptr)
+        out.change = raft::Remove{*member};
+    return out;
+}
+
 }  // namespace controller

@@ -30,6 +30,7 @@
 #include "kafka/messages/report_node.h"
 #include "kafka/messages/sync_link.h"
 #include "kafka/messages/unregister_broker.h"
+#include "kafka/messages/unregister_controller.h"
 #include "kafka/messages/update_features.h"
 
 /// Those that the active controller answers alike, whoever asks.
@@ -63,6 +64,7 @@
     X(ReportLogs)                     \
     X(SyncLink)                       \
     X(UnregisterBroker)               \
+    X(UnregisterController)           \
     X(UpdateFeatures)
 
 /// Those whose answer depends on who asks.

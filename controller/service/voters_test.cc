@@ -6,6 +6,7 @@
 #include "controller/service/testing.h"
 #include "io/fake_shards.h"
 #include "kafka/messages/remove_raft_voter.h"
+#include "kafka/messages/unregister_controller.h"
 #include "storage/store/memory_store.h"
 
 namespace controller {
@@ -278,6 +279,30 @@ TEST_F(VotersTest, AControllerThatIsUnregisteredAsABrokerKeepsItsPromise) {
     run(milliseconds{500});
     EXPECT_EQ(unregister(2), kafka::ErrorCode::none);
     EXPECT_THAT(configuration().promised, ElementsAre(self(2)));
+}
+
+TEST_F(VotersTest, OnlyAControllerWithoutAVoteIsUnregistered) {
+    const auto unregister_controller = [this](int32_t id) {
+        return ask(kafka::UnregisterControllerRequest{.controller_id = id});
+    };
+    found(3, 3);
+    lead(0);
+    EXPECT_EQ(unregister_controller(1), kafka::ErrorCode::invalid_request);
+    EXPECT_EQ(unregister_controller(7), kafka::ErrorCode::controller_id_not_registered);
+    replace_and_cut_off(2);
+    run(milliseconds{500});
+    EXPECT_EQ(unregister_controller(2), kafka::ErrorCode::invalid_request) << "it is to vote";
+
+    EXPECT_EQ(remove(2), kafka::ErrorCode::none);
+    until([&] { return apply(2).ok() && configuration().has_learner(self(2)); },
+          "it is not taken in");
+    run(milliseconds{500});
+    mere_brokers = {2};
+    EXPECT_EQ(unregister_controller(2), kafka::ErrorCode::controller_id_not_registered);
+    mere_brokers.clear();
+    EXPECT_EQ(unregister_controller(2), kafka::ErrorCode::none);
+    EXPECT_FALSE(configuration().has_id(2));
+    EXPECT_THAT(voters(), ElementsAre(0, 1));
 }
 
 TEST_F(VotersTest, AMereBrokerGetsNoVote) {

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,10 +14,15 @@ struct ApiVersionsRequest {
 
     std::string client_software_name;
     std::string client_software_version;
+    // The broker that the client expects at this address (KIP-1242): both, or neither.
+    std::optional<std::string> cluster_id = std::nullopt;
+    int32_t node_id = -1;
 
     static void fields(auto& m, auto& f) {
         f("client_software_name", m.client_software_name, since(3));
         f("client_software_version", m.client_software_version, since(3));
+        f("cluster_id", m.cluster_id, since(5));
+        f("node_id", m.node_id, since(5));
     }
     bool operator==(const ApiVersionsRequest&) const = default;
 };

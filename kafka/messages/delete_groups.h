@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,10 +24,12 @@ struct DeleteGroupsResponse {
     struct DeletableGroupResult {
         std::string group_id;
         ErrorCode error_code = ErrorCode::none;
+        std::optional<std::string> error_message = std::nullopt;
 
         static void fields(auto& m, auto& f) {
             f("group_id", m.group_id);
             f("error_code", m.error_code);
+            f("error_message", m.error_message, since(3));
         }
         bool operator==(const DeletableGroupResult&) const = default;
     };

@@ -200,6 +200,7 @@ void for_each_message(F&& f) {
     both.template operator()<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>();
     both.template operator()<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>();
     both.template operator()<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>();
+    both.template operator()<UnregisterControllerRequest, UnregisterControllerResponse>();
 }
 
 }  // namespace

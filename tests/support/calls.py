@@ -69,6 +69,17 @@ def as_librdkafka(connection):
     return connection
 
 
+def expect_broker(connection, cluster_id, node_id):
+    """The error of an ApiVersions request that names the broker it is meant for (KIP-1242)."""
+    return connection.call(Body("ApiVersions", 5).string("tester", "1", cluster_id).i32(node_id).tags()).i16()
+
+
+def cluster_id(connection):
+    answer = connection.call(Body("DescribeCluster", 0).i8(0).tags())
+    answer.i32(), answer.i16(), answer.string()
+    return answer.string()
+
+
 def metadata(connection, *names, create=True):
     """The error of each topic."""
     return [error for error, *_ in _metadata_topics(connection, names, create)]

@@ -91,7 +91,7 @@ class Group:
         response.string(), response.length(), response.string(), response.take(16)
         return int(response.i16())
 
-    def delete(self) -> int:
-        response = self.call(Body("DeleteGroups", 2).array([self.name], Body.string))
+    def delete(self, version: int = 2) -> int:
+        response = self.call(Body("DeleteGroups", version).array([self.name], Body.string))
         response.length(), response.string()
         return int(response.i16())

@@ -90,14 +90,14 @@ def test_an_unknown_api_or_version(broker, key, version):
         assert refused(broker.port, frame)
 
 
-@pytest.mark.parametrize("version", [5, 99, 32767, -1])
+@pytest.mark.parametrize("version", [6, 99, 32767, -1])
 def test_api_versions_too_new(broker, version):
     """A client learns from the answer, in the one format all know, what to ask with."""
     with Connection(broker.port) as connection:
         connection.send(framed(struct.pack(">hhih", 18, version, 77, -1) + b"\0\2a\2b\0"))
         answer = Answer(connection.receive())
         assert answer.i32() == 77 and answer.i16() == 35
-        assert answer.array(lambda a: (a.i16(), a.i16(), a.i16())) == [(18, 0, 4)]
+        assert answer.array(lambda a: (a.i16(), a.i16(), a.i16())) == [(18, 0, 5)]
         assert answer.data == b""
         retry = connection.call(Body("ApiVersions", 0))
         assert retry.i16() == 0

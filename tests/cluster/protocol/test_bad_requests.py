@@ -8,7 +8,16 @@ import pytest
 
 from tests.harness.waiting import wait_until
 from tests.support.batches import CONTROL, GZIP, LZ4, SNAPPY, ZSTD, batch, record
-from tests.support.calls import create_topics, fetch, fetch_body, metadata, produce, produce_body
+from tests.support.calls import (
+    cluster_id,
+    create_topics,
+    expect_broker,
+    fetch,
+    fetch_body,
+    metadata,
+    produce,
+    produce_body,
+)
 from tests.support.wire import APIS, Body, Connection, request, varint
 
 SETTINGS = ["group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=2"]
@@ -17,7 +26,7 @@ pytestmark = pytest.mark.usefixtures("unharmed")
 
 OFFSET_OUT_OF_RANGE, CORRUPT, UNKNOWN_TOPIC, TOO_LARGE, METADATA_TOO_LARGE = 1, 2, 3, 10, 12
 INVALID_TOPIC, INVALID_ACKS, UNKNOWN_MEMBER, CLUSTER_AUTHORIZATION = 17, 21, 25, 31
-UNSUPPORTED_VERSION = 35
+UNSUPPORTED_VERSION, GROUP_NOT_FOUND, REBOOTSTRAP_REQUIRED = 35, 69, 129
 EXISTS, INVALID_REQUEST, OLD_FORMAT, OUT_OF_ORDER, OLD_EPOCH, BAD_CODEC, INVALID_RECORD = (
     36, 42, 43, 45, 47, 76, 87)
 
@@ -357,7 +366,7 @@ EMPTY = {
     "DescribeGroups": lambda b: (b.array([]), b.since(3).i8(0)),
     "ListGroups": lambda b: (b.since(4).array([]), b.since(5).array([])),
     "SaslHandshake": lambda b: b.string("PLAIN"),
-    "ApiVersions": lambda b: b.since(3).string("a", "1"),
+    "ApiVersions": lambda b: (b.since(3).string("a", "1"), b.since(5).string(None).i32(-1)),
     "CreateTopics": lambda b: b.array([]).i32(1000).i8(0),
     "DeleteTopics": lambda b: b.array([]).i32(1000),
     "DeleteRecords": lambda b: b.array([]).i32(1000),
@@ -398,6 +407,7 @@ EMPTY = {
     "DescribeCluster": lambda b: (b.i8(0), b.since(1).i8(1), b.since(2).i8(0)),
     "DescribeProducers": lambda b: b.array([]),
     "UnregisterBroker": lambda b: b.i32(7),
+    "UnregisterController": lambda b: b.i32(7),
     "DescribeTransactions": lambda b: b.array([]),
     "ListTransactions": lambda b: (b.array([]).array([]), b.since(1).i64(-1),
                                    b.since(2).string(None)),

@@ -12,11 +12,13 @@ from tests.harness.local import Cluster
 from tests.harness.ports import free_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.balancer import Balancer
+from tests.support.calls import cluster_id, expect_broker
 from tests.support.cluster_state import ALL
 from tests.support.log_dirs import alter_log_dir, describe_log_dirs
 from tests.support.share_group import Group
 
 PARTITIONS = 6
+REBOOTSTRAP_REQUIRED = 129
 
 
 @pytest.fixture(scope="module")
@@ -69,6 +71,12 @@ def read_all(cluster, topic, count):
     return dict(found)
 
 
+def test_any_broker_accepts_a_connection_that_was_meant_for_its_cluster(behind_one):
+    with behind_one.connect() as connection:
+        assert [expect_broker(connection, cluster_id(connection), broker) for broker in ALL] == [0, 0, 0]
+        assert expect_broker(connection, "another", 0) == REBOOTSTRAP_REQUIRED
+
+
 def test_each_broker_serves_a_share_group(behind_one):
     behind_one("topic", "create", "jobs", "-p", 1, "-r", 3, "-b", behind_one.endpoint)
     group = Group(behind_one, "workers")
@@ -79,7 +87,7 @@ def test_each_broker_serves_a_share_group(behind_one):
         group.heartbeat(-1)
         assert group.alter("jobs", 0) == 0
         assert group.offsets() == {"jobs": (0, 0, 0)}
-        assert [group.delete_offsets("jobs"), group.delete()] == [0, 0]
+        assert [group.delete_offsets("jobs"), group.delete(version=3)] == [0, 0]
 
 
 def test_kafka_python_writes_and_reads(behind_one):

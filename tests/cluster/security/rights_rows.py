@@ -224,6 +224,7 @@ def cluster_rows(topic: Topic) -> list[KafkaRow]:
         row("DescribeQuorum", 0, "describe cluster", ([("__cluster_metadata", [(0,)])],), ""),
         row("UpdateFeatures", 0, "alter cluster", (TIMEOUT_MS, [("no.such.feature", i16(1), i8(0))]), "i"),
         row("UnregisterBroker", 0, "alter cluster", (99,), "i"),
+        row("UnregisterController", 0, "alter cluster", (99,), "i"),
         row("AlterLink", 0, "alter cluster", ("no-such-link", i8(3), "", [], [], 1, [], i8(0)), "i"),
         row("DescribeLinks", 0, "describe cluster", (None,), "i"),
         row("AlterDeletedTopic", 0, "alter cluster", (i8(1), voter[1], "", i8(0), 1000), ""),
