@@ -18,6 +18,7 @@ class ConsumerGroupTest : public GroupTest {
         std::vector<std::string> topics = std::vector<std::string>(1, "t");
         std::optional<std::string> pattern = {};
         TopicFilter may_describe = nullptr;
+        std::optional<std::string> assignor = {};
         int32_t epoch = 0;
         PartitionSet owned = {};
     };
@@ -38,6 +39,7 @@ class ConsumerGroupTest : public GroupTest {
                 .rebalance_timeout_ms = 30'000,
                 .subscribed_topic_names = client.topics,
                 .subscribed_topic_regex = client.pattern,
+                .server_assignor = client.assignor,
                 .topic_partitions = by_topic<kafka::TopicIdPartitions>(client.owned)};
     }
     /// A heartbeat in which nothing has changed.

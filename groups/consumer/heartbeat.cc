@@ -229,13 +229,17 @@ bool Group::update(Update next, const Caller& caller, Turn& turn) {
     bool is_new = false;
     bool topics_changed = false;
     bool pattern_changed = false;
+    bool assignor_changed = false;
     if (next.metadata) {
         const auto it = members_.find(id);
         is_new = it == members_.end();
         const MemberMetadata old = is_new ? MemberMetadata{} : it->second.metadata;
         topics_changed = old.topics != next.metadata->topics;
         pattern_changed = old.pattern != next.metadata->pattern;
+        const bool vote_changed = old.assignor != next.metadata->assignor;
+        const auto old_assignor = vote_changed ? assignor() : std::string_view();
         write(id, *std::move(next.metadata), turn);
+        assignor_changed = vote_changed && assignor() != old_assignor;
         if (pattern_changed) forget_if_unused(old.pattern, turn);
     }
     auto& entry = *members_.find(id);
@@ -244,6 +248,7 @@ bool Group::update(Update next, const Caller& caller, Turn& turn) {
     if (topics_changed || ((is_new || pattern_changed) && !awaits_pattern(entry.second)))
         bump_epoch(fmt::format("member {} {}", id, is_new ? "joined" : "changed its subscription"),
                    turn);
+    else if (assignor_changed) bump_epoch(fmt::format("assignor changed to {}", assignor()), turn);
     else if (matches_changed) bump_epoch(pattern_matches_changed, turn);
     else refresh(turn);
     update_target(id, turn);

@@ -230,6 +230,28 @@ TEST_F(ConsumerMembership, MostMembersChooseTheAssignor) {
     EXPECT_EQ(groups.consumer_describe("g").assignor_name, "uniform");
 }
 
+TEST_F(ConsumerMembership, StaticMembersThatReturnWithAnotherAssignorAreReassigned) {
+    cluster.set_topic("x", 3);
+    cluster.set_topic("y", 3);
+    Client a{"a", "i", {"x", "y"}, {}, nullptr, "uniform"};
+    Client b{"b", "j", {"x", "y"}, {}, nullptr, "uniform"};
+    converge({&a, &b});
+    const int32_t epoch = consumers().epoch();
+    const auto restart_with_range = [&](Client& client) {
+        depart(client, consumer::away_epoch);
+        client = {client.id + "2", client.instance, client.topics, {}, nullptr, "range"};
+        converge({&a, &b});
+    };
+    restart_with_range(a);
+    EXPECT_EQ(consumers().epoch(), epoch) << "one of two is no majority";
+    EXPECT_THAT(a.owned, SizeIs(3));
+    restart_with_range(b);
+    EXPECT_EQ(consumers().epoch(), epoch + 1);
+    EXPECT_THAT(a.owned, SizeIs(4));
+    EXPECT_THAT(b.owned, SizeIs(2));
+    expect_memory_is_log();
+}
+
 TEST_F(ConsumerMembership, APatternMatchesWholeNamesThatTheMemberMayDescribe) {
     for (const auto* name : {"a1", "a2", "xa1"}) cluster.set_topic(name, 1);
     Client a{.id = "a", .topics = {}, .pattern = "a.", .may_describe = [](std::string_view name) {
