@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/options.h"
+#include "config/group_settings.h"
 #include "config/view.h"
 #include "io/host.h"
 
@@ -181,6 +182,8 @@ Settings settings_from(const config::ServerProperties& properties) {
         out.single_endpoint ? 0 : count("max.incremental.fetch.session.cache.slots");
     out.fetch_max_bytes = static_cast<uint32_t>(view.broker_int("fetch.max.bytes"));
     out.auto_create_topics = view.broker_bool("auto.create.topics.enable");
+    out.consumer_protocol = config::lists_protocol(
+        view.broker("group.coordinator.rebalance.protocols").value.value_or(""), "consumer");
     out.groups = group_config(view);
     out.transactions = transaction_config(view);
     if (!out.differences.applies(config::Difference::wait_for_coordinator))

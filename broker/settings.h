@@ -112,6 +112,7 @@ struct Settings {
     size_t fetch_sessions = 1000;  // max.incremental.fetch.session.cache.slots, for each shard
     uint32_t fetch_max_bytes = 55u << 20;  // fetch.max.bytes
     bool auto_create_topics = true;        // auto.create.topics.enable
+    bool consumer_protocol = true;         // group.coordinator.rebalance.protocols
     groups::Config groups;
     transactions::Config transactions;
     share::state::Config share_coordinator;

@@ -455,6 +455,7 @@ std::vector<Option> logs() {
             .at_least(0)
             .without_effect(kSyncedAnyway),
         topic_default("message.max.bytes"),
+        topic_default("max.decompressed.message.bytes"),
         topic_default("compression.type"),
         topic_default("compression.gzip.level"),
         topic_default("compression.lz4.level"),

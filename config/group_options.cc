@@ -102,6 +102,10 @@ base::OptionTable group_table() {
 
 std::vector<Option> group_type_options() {
     return {
+        list("group.coordinator.rebalance.protocols", "classic,consumer,streams",
+             "The protocols by which members may join groups. Without consumer, the consumer "
+             "protocol is rejected, and Moldau's own clients use the classic one, which is always "
+             "enabled. Other entries have no effect."),
         int32("group.consumer.max.size", INT32_MAX,
               "Maximum number of members in a group of the consumer protocol.")
             .at_least(1),
@@ -118,7 +122,7 @@ std::vector<Option> group_type_options() {
               "for it.")
             .at_least(10'000),
         int32("group.share.max.size", 200, "Maximum number of members in a share group.")
-            .between(int64_t{1}, int64_t{1000}),
+            .at_least(1),
         int32("group.share.max.share.sessions", 2000,
               "Maximum number of share sessions on a broker.")
             .at_least(1),

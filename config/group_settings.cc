@@ -41,14 +41,11 @@ MembershipSettings membership_settings(const ConfigView& view, std::string_view 
     return out;
 }
 
-/// Kafka also accepts the names of its classes.
-std::vector<std::string> known_assignors(const std::vector<std::string>& names) {
+std::vector<std::string> known_assignors(const std::vector<std::string>& entries) {
     std::vector<std::string> out;
-    for (const auto& name : names)
-        for (const std::string known : {"uniform", "range"})
-            if ((name == known || absl::EndsWithIgnoreCase(name, "." + known + "Assignor")) &&
-                !base::contains(out, known))
-                out.push_back(known);
+    for (const auto& entry : entries)
+        if (auto known = known_assignor(entry); !known.empty() && !base::contains(out, known))
+            out.push_back(std::move(known));
     return out.empty() ? ConsumerGroupSettings{}.assignors : out;
 }
 
@@ -72,6 +69,19 @@ std::optional<OffsetReset> parse_offset_reset(const std::string& text) {
 }
 
 }  // namespace
+
+bool lists_protocol(std::string_view protocols, std::string_view protocol) {
+    const auto listed = base::split_list(absl::AsciiStrToLower(std::string(protocols)));
+    return base::contains(listed, std::string(protocol));
+}
+
+std::string known_assignor(const std::string& entry) {
+    // Kafka also accepts the names of its classes.
+    for (std::string known : {"uniform", "range"})
+        if (entry == known || absl::EndsWithIgnoreCase(entry, "." + known + "Assignor"))
+            return known;
+    return "";
+}
 
 ConsumerGroupSettings consumer_group_settings(const ConfigView& view, std::string_view group) {
     const auto policy =

@@ -61,6 +61,11 @@ struct ShareGroupSettings {
 ConsumerGroupSettings consumer_group_settings(const ConfigView&, std::string_view group);
 ShareGroupSettings share_group_settings(const ConfigView&, std::string_view group);
 
+/// Whether a value of group.coordinator.rebalance.protocols lists the protocol, in any case.
+bool lists_protocol(std::string_view protocols, std::string_view protocol);
+/// The name in Moldau of an entry of group.consumer.assignors; empty if there is no such assignor.
+std::string known_assignor(const std::string& entry);
+
 /// Checks a value that is valid for the option's type against the broker's limits and the rules for
 /// its text.
 base::Status check_group_config(const ConfigView&, const std::string& option,

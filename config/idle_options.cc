@@ -19,8 +19,6 @@ std::vector<Option> idle_log_options() {
         float64("log.cleaner.io.buffer.load.factor", "0.9", cleaner),
         int32("log.cleaner.io.buffer.size", 524'288, cleaner).at_least(0),
         int32("num.replica.fetchers", 1, "replication is a stream here, not fetches").at_least(1),
-        int32("max.decompressed.message.bytes", 2'147'483'639, "decompression has a fixed bound")
-            .at_least(1),
         list("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter",
              "only a JVM needs it"),
         list("config.providers", "", "values are taken as they are"),

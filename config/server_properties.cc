@@ -16,6 +16,7 @@
 #include "config/problems.h"
 #include "config/security_options.h"
 #include "config/templates.h"
+#include "config/unenforced_limits.h"
 #include "config/value_mistakes.h"
 #include "config/view.h"
 #include "config/voters.h"
@@ -45,6 +46,7 @@ class Reader {
     };
     void set(const Said&);
     void set(const Said&, const std::string& option);
+    void note_if_unenforced(const Said&, const std::string& option);
     base::Result<std::string> value_of(const base::Option&, const std::string& value) const;
     void settle_retired();
     void imply_listeners();
@@ -88,6 +90,7 @@ void Reader::set(const Said& said) {
 /// `option` is the key itself, or what it says of one listener.
 void Reader::set(const Said& said, const std::string& option) {
     const auto& [key, value, from, unknown] = said;
+    note_if_unenforced(said, option);
     if (const base::Option* known = broker_options().find(option)) {
         const auto read = value_of(*known, value);
         if (!read.ok()) return problem(from, base::message(read.status()));
@@ -114,6 +117,13 @@ void Reader::set(const Said& said, const std::string& option) {
     if (unknown == Unknown::ignore)
         out_.ignored.push_back({key, from, "there is no such option" + hint});
     else problem(from, "unknown option " + shown + hint);
+}
+
+void Reader::note_if_unenforced(const Said& said, const std::string& option) {
+    // A later source overrides the value.
+    std::erase_if(out_.unenforced, [&](const auto& earlier) { return earlier.key == said.key; });
+    if (auto why = why_unenforced(option, said.value))
+        out_.unenforced.push_back({said.key, said.from, *std::move(why)});
 }
 
 /// The value with its templates filled in, if the option takes it.

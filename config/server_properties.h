@@ -64,6 +64,8 @@ struct ServerProperties {
 
     std::map<std::string, Setting, std::less<>> settings;  // what is said; the rest has its default
     std::vector<Ignored> ignored;
+    /// Options that restrict something in Kafka and not here. They may be in `ignored` too.
+    std::vector<Ignored> unenforced;
     std::vector<ListenerConfig> listeners;              // for clients; none on a mere controller
     std::optional<ListenerConfig> controller_listener;  // where nodes of the cluster connect
     std::optional<ListenerConfig> http_listener;        // of health and metrics

@@ -95,6 +95,11 @@ std::vector<Option> records() {
         int32("max.message.bytes", 1'048'588, "Largest record batch, as it is sent (compressed).")
             .at_least(0)
             .or_else("message.max.bytes"),
+        int32("max.decompressed.message.bytes", 2'147'483'639,
+              "Largest record that a producer may send in a compressed batch, once decompressed. "
+              "A whole batch is limited to 64 MiB in any case.")
+            .at_least(1)
+            .or_else("max.decompressed.message.bytes"),
         string("compression.type", "producer",
                "Compression codec for stored batches; producer: as the producer sent them.")
             .one_of({"uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"})
@@ -223,10 +228,6 @@ std::vector<Option> not_served() {
               "Bytes of closed segments that accumulate before a segment is copied.")
             .at_least(-1)
             .without_effect(tiers),
-        int32("max.decompressed.message.bytes", 2'147'483'639,
-              "Maximum size of a decompressed record.")
-            .at_least(1)
-            .without_effect("decompression has a fixed bound"),
         boolean("errors.deadletterqueue.group.enable", false,
                 "Whether share groups may write their dead letters to this topic."),
         int32("internal.segment.bytes", std::nullopt,

@@ -11,6 +11,10 @@ namespace broker::handlers {
 namespace {
 
 std::optional<kafka::Error> consumer_groups_error(const Call& call) {
+    if (!call.services.settings.consumer_protocol)
+        return kafka::Error{kafka::ErrorCode::unsupported_version,
+                            "The broker's group.coordinator.rebalance.protocols lacks consumer. "
+                            "Add it, or set group.protocol=classic."};
     if (metadata::consumer_groups_served(*call.local.newest)) return std::nullopt;
     return kafka::Error{
         kafka::ErrorCode::unsupported_version,

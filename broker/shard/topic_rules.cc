@@ -58,6 +58,8 @@ kafka::BatchRules batch_rules(const config::ConfigView& configs, const metadata:
     const auto number = [&](const char* option) { return configs.topic_int(topic.name, option); };
     kafka::BatchRules rules;
     rules.max_message_bytes = static_cast<uint32_t>(number("max.message.bytes"));
+    rules.decompressed_record_max_bytes =
+        static_cast<int32_t>(number("max.decompressed.message.bytes"));
     rules.keys_required =
         base::contains(configs.topic_list(topic.name, "cleanup.policy"), "compact");
     if (configs.topic_string(topic.name, "message.timestamp.type") == "LogAppendTime")

@@ -90,19 +90,27 @@ struct Check {
                 const config::ServerProperties& properties, base::BrokerId id,
                 const std::vector<Exposure>& exposures) const {
         if (common.format == Format::json) {
-            auto open = Json::array(), ignored = Json::array();
+            auto open = Json::array();
             for (const auto& l : listeners)
                 open.push_back({{"name", l.name}, {"listens", l.listens}, {"told", l.told}});
-            for (const auto& one : properties.ignored)
-                ignored.push_back({{"key", one.key}, {"from", one.from}, {"why", one.why}});
+            const auto rows = [](const auto& options) {
+                auto out = Json::array();
+                for (const auto& one : options)
+                    out.push_back({{"key", one.key}, {"from", one.from}, {"why", one.why}});
+                return out;
+            };
             return print_json({{"ok", true},
                                {"node", id.value},
                                {"listeners", open},
-                               {"ignored", ignored},
+                               {"ignored", rows(properties.ignored)},
+                               {"unenforced", rows(properties.unenforced)},
                                {"open", exposures_json(exposures)}});
         }
         for (const auto& one : properties.ignored)
             std::printf("%s: %s is ignored: %s\n", one.from.c_str(), one.key.c_str(),
+                        one.why.c_str());
+        for (const auto& one : properties.unenforced)
+            std::printf("warning: %s: %s is not enforced: %s\n", one.from.c_str(), one.key.c_str(),
                         one.why.c_str());
         std::printf("OK: node %d\n", id.value);
         Table table({"LISTENER", "LISTENS ON", "ADVERTISED AS"});

@@ -147,6 +147,8 @@ base::Status Serve::run() const {
         spdlog::info("no --config: this node is configured by environment variables alone");
     for (const auto& ignored : properties.ignored)
         spdlog::info("{}: {} is ignored: {}", ignored.from, ignored.key, ignored.why);
+    for (const auto& limit : properties.unenforced)
+        spdlog::warn("{}: {} is not enforced: {}", limit.from, limit.key, limit.why);
     const broker::Settings settings = broker::settings_from(properties);
     restrict_new_files(settings);
     raise_open_files(settings.max_connections);

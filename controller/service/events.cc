@@ -2,6 +2,7 @@
 
 #include "base/broker_list.h"
 #include "config/shared_options.h"
+#include "config/unenforced_limits.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/shared_defaults.h"
 #include "controller/service/link_events.h"
@@ -84,6 +85,29 @@ void add_shared_default_events(const metadata::Image& before, const metadata::Im
             out.push_back({Event::info, fmt::format("the cluster's {} changed from {} to {}{}",
                                                     option.name, old, now, after_colon(cause))});
     }
+}
+
+void add_unenforced_limits(const std::string& label, const config::Configs& before,
+                           const config::Configs& after, Events& out) {
+    for (const auto& [option, value] : after) {
+        if (const auto old = before.find(option); old != before.end() && old->second == value)
+            continue;
+        if (const auto why = config::why_unenforced_at_run_time(option, value))
+            out.push_back(
+                {Event::warning, fmt::format("{}: {} is not enforced: {}", label, option, *why)});
+    }
+}
+
+void add_unenforced_limits(const metadata::Delta& delta, const metadata::Image& after,
+                           Events& out) {
+    const metadata::Image& before = *delta.base();
+    for (const auto id : delta.broker_configs())
+        add_unenforced_limits(id == metadata::kNoBroker ? "all brokers" : "broker " + name(id),
+                              before.broker_configs(id), after.broker_configs(id), out);
+    for (const auto& [id, change] : delta.topics())
+        if (const auto topic = after.topic(id); topic && (change.created || change.configs))
+            add_unenforced_limits("topic " + topic->name, before.topic_configs(topic->name),
+                                  after.topic_configs(topic->name), out);
 }
 
 /// No election shows this loss: a sole replica leads again whatever it holds.
@@ -237,6 +261,7 @@ Events events_of(const metadata::Delta& delta, const metadata::Image& after,
     for (const auto id : delta.brokers())
         add_lost_sole_replicas(delta.base()->broker(id), after.broker(id), after, out);
     add_shared_default_events(*delta.base(), after, cause, out);
+    add_unenforced_limits(delta, after, out);
     add_link_events(delta, after, cause, out);
     return out;
 }

@@ -56,6 +56,20 @@ TEST_F(EventsTest, EachElectionIncludesItsCause) {
         ElementsAre(Event{Event::info, "broker 2 unfenced: caught up with the metadata log"}));
 }
 
+TEST_F(EventsTest, ALimitThatIsNotEnforcedIsNamedWhenItIsSet) {
+    EXPECT_THAT(events({metadata::topic_config_record("orders", "flush.messages", "1")}),
+                ElementsAre(Event{Event::warning,
+                                  "topic orders: flush.messages is not enforced: every acks=all "
+                                  "produce is synced, unless write.caching is on"}));
+    EXPECT_THAT(events({metadata::topic_config_record("orders", "retention.ms", "1")}),
+                ElementsAre());
+    EXPECT_THAT(events({metadata::broker_config_record(metadata::kNoBroker,
+                                                       "max.connections.per.ip.overrides", "a:1")}),
+                ElementsAre(Event{Event::warning,
+                                  "all brokers: max.connections.per.ip.overrides is not enforced: "
+                                  "host names are not resolved; give addresses"}));
+}
+
 TEST_F(EventsTest, AControlledShutdownIsNoWarning) {
     const auto leaving =
         heartbeat(cluster.state(), {.broker = k2, .epoch = 1, .wants_shutdown = true}, {});

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/varint.h"
 #include "kafka/records/records.h"
 
 namespace kafka {
@@ -150,6 +151,20 @@ class RecordChecks {
     std::vector<RecordError> errors_;
 };
 
+/// Leaves malformed records to RecordChecks.
+Refusal check_record_sizes(base::View records, int32_t max_bytes) {
+    while (std::cmp_greater(records.size(), max_bytes)) {
+        const auto size = base::take_zigzag32(records);
+        if (!size || *size <= 0 || std::cmp_greater(*size, records.size())) break;
+        if (*size > max_bytes)
+            return invalid(absl::StrCat("a decompressed record of ", *size,
+                                        " bytes exceeds the configured maximum record size of ",
+                                        max_bytes, " (max.decompressed.message.bytes)"));
+        records = records.subspan(static_cast<size_t>(*size));
+    }
+    return std::nullopt;
+}
+
 BatchRefused refuse_stream(const base::Status& status) {
     const auto code = absl::IsResourceExhausted(status) ? ErrorCode::message_too_large
                                                         : ErrorCode::corrupt_message;
@@ -208,6 +223,9 @@ base::Expected<BatchAccepted, BatchRefused> validate_batch(const BatchBytes& byt
         auto result = decompress(*batch.codec(), records.whole(copy), rules.decompressed_max_bytes);
         if (!result.ok()) return refuse_stream(result.status());
         decompressed = *std::move(result);
+        if (auto refused =
+                check_record_sizes(decompressed.bytes(), rules.decompressed_record_max_bytes))
+            return *std::move(refused);
         records = decompressed.bytes();
     }
     RecordChecks checks(rules, now, visitor);

@@ -29,6 +29,8 @@ struct BatchRules {
     std::optional<Compression> compression;  // compression.type; nothing: as the producer chose
     bool zstd_allowed = true;                // from Produce version 7 on
     size_t decompressed_max_bytes = size_t{64} << 20;
+    // max.decompressed.message.bytes: of one record of a compressed batch, without its length.
+    int32_t decompressed_record_max_bytes = std::numeric_limits<int32_t>::max();
 };
 
 /// A record for which its batch was refused.
@@ -73,7 +75,7 @@ struct BatchAccepted {
 ///   43  a format older than batches of magic 2
 ///   76  a codec that is unknown or not for this version of Produce
 ///   87  not exactly one batch; counts, offsets, producer fields, keys or records that make no
-///   sense
+///   sense; a record larger than decompressed_record_max_bytes
 base::Expected<BatchAccepted, BatchRefused> validate_batch(const BatchBytes& bytes,
                                                            const BatchRules&, base::TimestampMs now,
                                                            RecordVisitor* visitor = nullptr);

@@ -58,6 +58,16 @@ auto setting(size_t at, I value) {
     return [=](base::Bytes& bytes) { base::store_be<I>(bytes.data() + at, value); };
 }
 
+TEST(Validate, EachRecordOfACompressedBatchHasAMaxSize) {
+    constexpr int32_t record_bytes = 109;  // a value of 100 bytes, a key of 2, and their framing
+    for (const auto codec : all_codecs) {
+        const auto batch = sample_batch(3, 100, {.compression = {codec}});
+        EXPECT_EQ(refusal(batch, {.decompressed_record_max_bytes = record_bytes}), ErrorCode::none);
+        EXPECT_EQ(refusal(batch, {.decompressed_record_max_bytes = record_bytes - 1}),
+                  codec == Codec::none ? ErrorCode::none : ErrorCode::invalid_record);
+    }
+}
+
 TEST(Validate, AGoodBatchStaysAsItIs) {
     for (const auto codec : all_codecs) {
         auto bytes = sample_batch(3, 200, {.compression = {codec}});

@@ -117,12 +117,14 @@ def test_files_that_can_not_be_read(tmp_path):
 
 
 def test_what_only_a_jvm_needs_is_told_and_ignored(cluster):
-    cluster.start("--set=metric.reporters=com.example.Reporter",
+    cluster.start("--set=metric.reporters=com.example.Reporter", "--set=queued.max.requests=10",
                   env={"KAFKA_HEAP_OPTS": "-Xmx1g", "KAFKA_NUM_PARTITONS": "3"})
     log = cluster.log()
     for key in ("metric.reporters", "KAFKA_HEAP_OPTS"):
         assert any(key in line and "ignored" in line for line in log.splitlines()), key
     assert "did you mean num.partitions?" in log
+    warning, = (line for line in log.splitlines() if "is not enforced" in line)
+    assert "queued.max.requests" in warning and "warn" in warning.lower()
 
 
 def test_a_port_that_another_has(tmp_path):
