@@ -254,6 +254,14 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "Key files are recognized by their content, whatever `ssl.keystore.type` says",
      .why = "PEM, PKCS #12 and JKS work without further options",
      .test = "security/identity/keys_test.cc::StoresOfKeytoolAreRead"},
+    {.name = "classic-description",
+     .id = Difference::classic_description,
+     .what = "DescribeGroups describes a consumer group as a classic one, unless a Kafka client is "
+             "a member by the consumer protocol. Kafka reports that there is no such group",
+     .why =
+         "Monitors [keep seeing](decisions/0053-consumer-groups-of-grpc-clients-look-classic.md) "
+         "the groups of Moldau's own clients",
+     .test = "tests/cluster/grpc/test_new_groups.py::test_monitors_of_each_release_see_the_group"},
     {.name = "heartbeat-intervals",
      .what = "A group member that waits for partitions is given a "
              "[short heartbeat interval](decisions/0038-consumer-groups-apply-then-write.md)",

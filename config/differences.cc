@@ -11,7 +11,8 @@ namespace {
 
 bool includes_family(DifferenceRow::Clients clients, ClientFamily family) {
     using enum DifferenceRow::Clients;
-    if (clients == others) return family == ClientFamily::other;
+    if (clients == others)
+        return family == ClientFamily::other || family == ClientFamily::early_cli;
     return clients == all || family == ClientFamily::librdkafka ||
            (clients == librdkafka_and_moldau && family == ClientFamily::moldau);
 }
@@ -38,6 +39,9 @@ std::string option_cell(const DifferenceRow& row) {
 
 ClientFamily client_family(std::string_view software_name, std::string_view software_version,
                            std::span<const std::string> names) {
+    // 0.2.0 reports itself as 0.1.0.
+    if (software_name == "moldau-cli" && software_version == "0.1.0")
+        return ClientFamily::early_cli;
     const auto software = absl::AsciiStrToLower(
         absl::StrCat(std::string(software_name), " ", std::string(software_version)));
     const bool named = std::ranges::any_of(names, [&](const std::string& name) {
@@ -68,7 +72,7 @@ Differences::Differences(std::span<const std::string> disabled) {
     using enum ClientFamily;
     for (const auto& row : difference_rows()) {
         if (!row.id || std::ranges::find(disabled, row.name) != disabled.end()) continue;
-        for (const auto family : {librdkafka, moldau, other})
+        for (const auto family : {librdkafka, moldau, other, early_cli})
             if (includes_family(row.clients, family))
                 by_family_[static_cast<size_t>(family)] |= bit(*row.id);
     }

@@ -13,6 +13,7 @@ enum class ClientFamily : uint8_t {
     librdkafka,  // as named by its ApiVersions request
     moldau,      // gRPC clients and the console
     other,
+    early_cli,  // the command line of 0.1.0 and 0.2.0, which knows only classic groups
 };
 
 /// `names`: the value of librdkafka.software.names.
@@ -33,6 +34,7 @@ enum class Difference : uint8_t {
     concurrent_requests,
     close_when_frozen,
     forward_after_move,
+    classic_description,
 };
 
 /// One intended difference from Kafka that a client can see.
@@ -68,7 +70,7 @@ class Differences {
   private:
     static uint32_t bit(Difference difference) { return 1u << static_cast<unsigned>(difference); }
 
-    uint32_t by_family_[3] = {};
+    uint32_t by_family_[4] = {};
 };
 
 }  // namespace config

@@ -47,6 +47,18 @@ TEST(Differences, LibrdkafkaIsRecognizedUnderItsWrappers) {
         EXPECT_EQ(default_family(name, "1.0"), ClientFamily::other) << name;
 }
 
+TEST(Differences, TheCommandLineOfTheFirstTwoReleasesIsRecognized) {
+    EXPECT_EQ(default_family("moldau-cli", "0.1.0"), ClientFamily::early_cli);
+    EXPECT_EQ(default_family("moldau-cli", "0.3.0"), ClientFamily::other);
+    EXPECT_EQ(default_family("sarama", "0.1.0"), ClientFamily::other);
+    for (const auto& row : difference_rows()) {
+        if (!row.id) continue;
+        EXPECT_EQ(Differences().applies(*row.id, ClientFamily::early_cli),
+                  Differences().applies(*row.id, ClientFamily::other))
+            << row.name;
+    }
+}
+
 TEST(Differences, ApplyOnlyToTheirClients) {
     const Differences all;
     EXPECT_TRUE(all.applies(Difference::refresh_on_lost_leader, ClientFamily::librdkafka));

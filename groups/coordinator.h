@@ -69,7 +69,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
     void delete_group(const std::string& id, Reply<kafka::DeleteGroupsResponse>);
     kafka::OffsetFetchResponse::OffsetFetchResponseGroup fetch(
         const kafka::OffsetFetchRequest::OffsetFetchRequestGroup&, bool require_stable);
-    kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id, int16_t version);
+    kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id, int16_t version,
+                                                           bool as_classic);
     kafka::ConsumerGroupDescribeResponse::DescribedGroup consumer_describe(
         const std::string& id) const;
     kafka::ShareGroupDescribeResponse::DescribedGroup share_describe(const std::string& id) const;

@@ -130,9 +130,10 @@ kafka::OffsetFetchResponse::OffsetFetchResponseGroup Coordinator::fetch(
 }
 
 kafka::DescribeGroupsResponse::DescribedGroup Coordinator::describe(const std::string& id,
-                                                                    int16_t version) {
+                                                                    int16_t version,
+                                                                    bool as_classic) {
     const auto e = serving();
-    if (e == ErrorCode::none) return groups_->describe(id, version);
+    if (e == ErrorCode::none) return groups_->describe(id, version, as_classic);
     return {.error_code = e, .group_id = id};
 }
 

@@ -209,10 +209,10 @@ void Coordinators::describe_each(io::Shard& from, std::vector<std::string> ids,
 void Coordinators::describe(io::Shard& from, kafka::DescribeGroupsRequest request,
                             const ClientContext& client,
                             Reply<kafka::DescribeGroupsResponse> reply) {
-    describe_each(from, std::move(request.groups), std::move(reply),
-                  [version = client.api_version](Coordinator& c, const std::string& id) {
-                      return c.describe(id, version);
-                  });
+    describe_each(
+        from, std::move(request.groups), std::move(reply),
+        [version = client.api_version, as_classic = client.classic_description](
+            Coordinator& c, const std::string& id) { return c.describe(id, version, as_classic); });
 }
 
 void Coordinators::consumer_describe(io::Shard& from, kafka::ConsumerGroupDescribeRequest request,

@@ -20,6 +20,7 @@ struct ClientContext {
     std::string host;  // as DescribeGroups shows it: "/10.0.0.7"
     int16_t api_version = 0;
     TopicFilter may_describe = nullptr;  // for the patterns of ConsumerGroupHeartbeat
+    bool classic_description = false;    // see Groups::describe()
 };
 
 /// All coordinators of this broker: group id -> partition of __consumer_offsets -> coordinator, on

@@ -203,9 +203,12 @@ Effects Groups::end(Now now, ErrorCode why) {
 }
 
 kafka::DescribeGroupsResponse::DescribedGroup Groups::describe(const std::string& id,
-                                                               int16_t version) const {
-    const auto* group = find_classic(id);
-    if (group != nullptr) return group->describe();
+                                                               int16_t version,
+                                                               bool as_classic) const {
+    if (const auto* group = find_classic(id)) return group->describe();
+    if (const auto* group = find_consumer(id);
+        as_classic && group != nullptr && group->looks_classic())
+        return group->describe_as_classic();
     kafka::DescribeGroupsResponse::DescribedGroup missing;
     missing.group_id = id;
     missing.group_state = "Dead";

@@ -72,8 +72,9 @@ class Groups {
     kafka::OffsetFetchResponse::OffsetFetchResponseGroup fetch(
         const kafka::OffsetFetchRequest::OffsetFetchRequestGroup&, bool require_stable,
         const Offsets::Which& hidden = nullptr) const;
-    kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id,
-                                                           int16_t version) const;
+    /// Describes a classic group; with `as_classic` also a consumer group that looks_classic().
+    kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id, int16_t version,
+                                                           bool as_classic = false) const;
     kafka::ConsumerGroupDescribeResponse::DescribedGroup consumer_describe(
         const std::string& id) const;
     kafka::ShareGroupDescribeResponse::DescribedGroup share_describe(const std::string& id) const;

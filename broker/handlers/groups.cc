@@ -84,11 +84,22 @@ void list_groups(CallPtr call, kafka::ListGroupsRequest request,
 
 namespace {
 
+/// Whether DescribeGroups shows consumer groups as classic ones (decision 53). Not to Moldau's own
+/// tools, which go on to ConsumerGroupDescribe if they don't find the group.
+bool gets_classic_description(const Call& call) {
+    const bool tries_other_types =
+        call.version >= 6 && call.services.settings.consumer_protocol &&
+        (call.client_id == "moldau-cli" || call.client_id == "moldau-console");
+    return !tries_other_types && differs(call, config::Difference::classic_description);
+}
+
 void describe_own_groups(CallPtr call, kafka::DescribeGroupsRequest request,
                          Reply<kafka::DescribeGroupsResponse> reply) {
     const bool with_operations = request.include_authorized_operations;
+    auto client = client_of(*call);
+    client.classic_description = gets_classic_description(*call);
     auto& coordinators = call->services.groups;
-    coordinators.describe(call->local.shard, std::move(request), client_of(*call),
+    coordinators.describe(call->local.shard, std::move(request), client,
                           [call, with_operations, reply = std::move(reply)](auto response) mutable {
                               for (auto& group : response.groups)
                                   if (with_operations && group.error_code == ErrorCode::none)
@@ -120,6 +131,10 @@ void describe_groups(CallPtr call, kafka::DescribeGroupsRequest request,
     static constexpr auto group_id = &Response::DescribedGroup::group_id;
     auto refused = remove_denied(*call, to_see, request.groups, group_id);
     reply = with_denied_rows(std::move(refused), &Response::groups, std::move(reply));
+    // It has the client id of today's command line. The version sets it apart, also at the brokers
+    // to which the request is passed on; `reply` keeps the client's.
+    if (call->family == config::ClientFamily::early_cli)
+        call->version = std::min<kafka::Version>(call->version, 5);
     ask_all(std::move(call), std::move(request), std::move(reply), describe_own_groups,
             [](Response& all, const Response& part) {
                 add_coordinated(all.groups, part.groups, group_id);

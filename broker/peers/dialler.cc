@@ -70,7 +70,8 @@ class Dialler::Call final : public ByteFlow,
         if (client.principal->node) context_.AddMetadata(kNodeKey, "1");
         if (client.principal->by_token) context_.AddMetadata(kTokenKey, "1");
         for (const auto& group : client.principal->groups) context_.AddMetadata(kGroupKey, group);
-        if (client.family == config::ClientFamily::other)
+        if (client.family == config::ClientFamily::other ||
+            client.family == config::ClientFamily::early_cli)
             context_.AddMetadata(kOtherFamilyKey, "1");
         stub_.PrepareBidiStreamingCall(&context_, kMethod, {}, this);
         AddHold();

@@ -1,7 +1,10 @@
 // A consumer group as administrators see it.
 #include <algorithm>
 
+#include "groups/consumer/classic_protocol.h"
 #include "groups/consumer/group.h"
+#include "kafka/consumer_protocol.h"
+#include "kafka/grpc_member.h"
 
 namespace groups::consumer {
 
@@ -55,6 +58,34 @@ kafka::ConsumerGroupDescribeResponse::DescribedGroup Group::describe() const {
              .assignment = described(held, *cluster_),
              .target_assignment = described(member.target.partitions, *cluster_),
              .member_type = static_cast<int8_t>(m.classic ? 0 : 1)});
+    }
+    return group;
+}
+
+bool Group::looks_classic() const {
+    return std::ranges::all_of(members_, [](const Entry& e) {
+        return e.second.metadata.classic || kafka::is_grpc_member(e.first);
+    });
+}
+
+kafka::DescribeGroupsResponse::DescribedGroup Group::describe_as_classic() const {
+    const State now = state();
+    kafka::DescribeGroupsResponse::DescribedGroup group;
+    group.group_id = id_;
+    if (now == State::assigning) group.group_state = "PreparingRebalance";
+    else if (now == State::reconciling) group.group_state = "CompletingRebalance";
+    else group.group_state = state_name();
+    group.protocol_type = protocol_type().value_or("");
+    if (now == State::stable) group.protocol_data = assignor();
+    for (const auto& [id, member] : members_) {
+        auto& described = group.members.emplace_back();
+        described.member_id = id;
+        described.group_instance_id = member.metadata.instance_id;
+        described.client_id = member.metadata.client_id;
+        described.client_host = member.metadata.client_host;
+        described.member_metadata = kafka::subscription(member.metadata.topics);
+        described.member_assignment =
+            encode_assignment(member.current.assigned.partitions, *cluster_);
     }
     return group;
 }

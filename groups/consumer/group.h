@@ -17,6 +17,7 @@
 #include "groups/effects.h"
 #include "groups/offsets.h"
 #include "kafka/messages/consumer_group_describe.h"
+#include "kafka/messages/describe_groups.h"
 #include "kafka/messages/offset_fetch.h"
 
 namespace groups::consumer {
@@ -109,6 +110,10 @@ class Group {
     std::vector<ConsumerRecord> records() const;
     State state() const;
     kafka::ConsumerGroupDescribeResponse::DescribedGroup describe() const;
+    /// Whether no Kafka client is a member by the consumer protocol. The group would then be a
+    /// classic one if the gRPC clients had not chosen otherwise (decision 53).
+    bool looks_classic() const;
+    kafka::DescribeGroupsResponse::DescribedGroup describe_as_classic() const;
 
     // See AnyGroup.
     static std::string_view type_name() { return "consumer"; }

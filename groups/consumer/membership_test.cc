@@ -293,5 +293,26 @@ TEST_F(ConsumerMembership, ItIsListedAndDescribedAsAConsumerGroup) {
     EXPECT_EQ(groups.consumer_describe("x").error_code, ErrorCode::group_id_not_found);
 }
 
+TEST_F(ConsumerMembership, AGroupOfGrpcClientsCanBeDescribedAsAClassicOne) {
+    const auto described = [this] { return groups.describe("g", 6, true); };
+    Client a{"grpc:a"}, b{"grpc:b"}, of_kafka{"c"};
+    converge({&a});
+    EXPECT_EQ(groups.describe("g", 6).error_code, ErrorCode::group_id_not_found);
+    const auto stable = described();
+    EXPECT_EQ(stable.error_code, ErrorCode::none);
+    EXPECT_EQ(stable.group_state, "Stable");
+    EXPECT_EQ(stable.protocol_type, "consumer");
+    ASSERT_THAT(stable.members, SizeIs(1));
+    EXPECT_EQ(stable.members[0].member_metadata, kafka::subscription({"t"}));
+    EXPECT_THAT(kafka::assigned_partitions(stable.members[0].member_assignment), SizeIs(4));
+
+    beat(b);
+    EXPECT_EQ(described().group_state, "CompletingRebalance");
+    beat(of_kafka);
+    EXPECT_EQ(described().error_code, ErrorCode::group_id_not_found);
+    for (const auto* client : {&a, &b, &of_kafka}) depart(*client);
+    EXPECT_EQ(described().group_state, "Empty");
+}
+
 }  // namespace
 }  // namespace groups

@@ -11,8 +11,10 @@ import pytest
 from tests.harness.local import Cluster
 from tests.harness.ports import controller_port
 from tests.harness.waiting import wait_until
+from tests.support.wire import Answer, Body, request
 
 MOVE_WAIT_SECONDS = 2
+UNSUPPORTED_VERSION, GROUP_ID_NOT_FOUND = 35, 69
 SETTINGS = ["group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1",
             "share.coordinator.state.topic.num.partitions=1"]
 
@@ -65,6 +67,55 @@ def test_a_member_keeps_its_position_in_the_partition_that_it_keeps(brokers: Clu
             first.commit()
             assert (first.committed("orders", kept), first.committed("orders", 1 - kept)) == (3, None)
         assert [record[1:3] for record in take(first, 3)] == [(1 - kept, offset) for offset in range(3)]
+
+
+def classic_description(cluster: Cluster, group: str, software: str, release: str) -> tuple[int, str, int]:
+    """The error, state and number of members that DescribeGroups reports to a client."""
+    with cluster.connect() as connection:
+        found = connection.call(Body("FindCoordinator", 0).string(group))
+        _, coordinator = found.i16(), found.i32()
+    with cluster.connect(coordinator) as connection:
+        assert connection.call(Body("ApiVersions", 3).string(software, release).tags()).i16() == 0
+        connection.send(request(Body("DescribeGroups", 6).array([group], Body.string).i8(0).tags(), client_id=software))
+        response = Answer(connection.receive(), is_flexible=True)
+    response.i32(), response.tags(), response.i32(), response.length()
+    error = response.i16()
+    _, _, state, _, _ = (response.string() for _ in range(5))
+    return error, state, response.length()
+
+
+def test_monitors_of_each_release_see_the_group(brokers: Cluster) -> None:
+    def check(state: str, members: int) -> None:
+        for client in (("kgo", "1"), ("moldau-cli", "0.1.0")):
+            assert classic_description(brokers, "billing", *client) == (0, state, members)
+        # It goes on to ConsumerGroupDescribe.
+        assert classic_description(brokers, "billing", "moldau-cli", "0.3.0")[0] == GROUP_ID_NOT_FOUND
+        assert described()["type"] == "consumer"
+
+    def described() -> dict:
+        return brokers("group", "describe", "billing", "-o", "json").json[0]
+
+    fill(brokers, "invoices", partitions=1, count=1)
+    with moldau.Consumer(address(brokers), "invoices", group="billing") as consumer:
+        take(consumer, 1)
+        consumer.commit()
+        wait_until(lambda: consumer.poll(0.05) or described()["state"] == "Stable", "the group is stable")
+        check("Stable", 1)
+    wait_until(lambda: described()["state"] == "Empty", "the member has left")
+    check("Empty", 0)
+
+
+def test_groups_stay_classic_without_the_consumer_protocol(cluster: Cluster) -> None:
+    cluster.start("--set=group.coordinator.rebalance.protocols=classic", *(f"--set={setting}" for setting in SETTINGS))
+    cluster("topic", "create", "invoices")
+    cluster.produce("invoices", ["one"])
+    with moldau.Consumer(address(cluster), "invoices", group="billing") as consumer:
+        take(consumer, 1)
+        assert cluster("group", "describe", "billing", "-o", "json").json[0]["type"] == "classic"
+    join = Body("ConsumerGroupHeartbeat", 1).string("billing", "ann").i32(0).string(None, None).i32(1000)
+    with cluster.connect() as connection:
+        response = connection.call(join.array(["invoices"], Body.string).string(None, None).array([]).tags())
+    assert (response.i32(), response.i16()) == (0, UNSUPPORTED_VERSION)
 
 
 def test_a_queue_is_read_from_all_leaders_and_records_are_retried(brokers: Cluster) -> None:
