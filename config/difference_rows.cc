@@ -199,6 +199,10 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "effect, or are rejected if they would switch the feature on",
      .why = "There are no plug-ins, and renewed key files are reloaded automatically",
      .test = "controller/decisions/configs_test.cc::RefusesEachForItsReason"},
+    {.name = "broker-loggers",
+     .what = "Describing or changing the configs of a broker logger gets INVALID_REQUEST",
+     .why = "There are no Log4j loggers; `moldau serve --log-level` sets one level for the node",
+     .test = "controller/decisions/configs_test.cc::RefusesEachForItsReason"},
     {.name = "described-configs",
      .what = "DescribeConfigs and CreateTopics show normalized values, and the value in effect "
              "where Kafka has null, as for `log.retention.ms`. Some synonyms, types and limits are "

@@ -180,7 +180,7 @@ void offset_delete(CallPtr call, kafka::OffsetDeleteRequest request,
         if (!out.partitions.empty()) rejected.topics.push_back(std::move(out));
         return requested.partitions.empty();
     });
-    if (request.topics.empty() && !rejected.topics.empty()) return reply(rejected);
+    // Even if no partition is left: an error of the group takes precedence, as in Kafka.
     auto& coordinators = call->services.groups;
     coordinators.delete_offsets(call->local.shard, std::move(request), client_of(*call),
                                 [call, rejected = std::move(rejected),

@@ -249,12 +249,8 @@ std::vector<Row> rows() {
                 add(*r.topics, name);
             },
             {group(Op::describe)}),
-        row(offset_delete, 0,
-            [](auto& r, auto& name) {
-                r.group_id = "g";
-                add(r.topics, name);
-            },
-            {group(Op::remove), topic(Op::read)}),
+        // The topics' errors show only at the group's coordinator: see test_rights.py.
+        row(offset_delete, 0, of_group, {group(Op::remove)}),
 
         row(init_producer_id, 5, [](auto& r, auto&) { r.transactional_id = "t"; }, {id(Op::write)}),
         row(init_producer_id, 5, [](auto& r, auto&) { r.transactional_id.reset(); },

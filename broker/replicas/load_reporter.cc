@@ -26,6 +26,7 @@ LoadReporter::LoadReporter(const Dependencies& deps, OnInflows on_inflows)
 
 void LoadReporter::update(metadata::ImagePtr image) {
     if (std::exchange(image_, std::move(image)) == nullptr) schedule(0);
+    report_if_cordon_changed();
 }
 
 void LoadReporter::stop() {
@@ -40,9 +41,27 @@ void LoadReporter::schedule(size_t replicas) {
     timer_ = deps_.home.after(interval, [this] { begin_round(); });
 }
 
+bool LoadReporter::can_report() const {
+    return metadata::balancer_served(*image_) && image_->active(deps_.settings.id);
+}
+
+bool LoadReporter::is_cordoned() const {
+    const base::BrokerId self = deps_.settings.id;
+    // The controller sees a dynamic `*` itself, and without delay when it is removed.
+    if (metadata::cordoned_by_wildcard(*image_, self)) return false;
+    const config::ConfigView configs(*image_, self, deps_.settings.static_configs);
+    return std::ranges::all_of(deps_.partitions.log_dirs(), [&](const std::string& dir) {
+        return config::is_cordoned(configs, dir);
+    });
+}
+
+void LoadReporter::report_if_cordon_changed() {
+    if (timer_ != nullptr && can_report() && is_cordoned() != reported_cordoned_) begin_round();
+}
+
 void LoadReporter::begin_round() {
-    if (!metadata::balancer_served(*image_) || !image_->active(deps_.settings.id))
-        return schedule(0);
+    if (!can_report()) return schedule(0);
+    timer_.reset();
     sample_shard({image_, deps_.home.now()}, 0);
 }
 
@@ -75,8 +94,6 @@ void LoadReporter::add_disks(Round& round) {
     const auto& dirs = deps_.partitions.log_dirs();
     const auto cordoned = [&](const std::string& dir) { return config::is_cordoned(configs, dir); };
     const bool all_cordoned = std::ranges::all_of(dirs, cordoned);
-    // The controller sees a dynamic `*` itself, and without delay when it is removed.
-    round.request.cordoned = all_cordoned && !metadata::cordoned_by_wildcard(*round.image, self);
     const DiskSpaces spaces = disk_spaces(deps_.partitions);
     round.request.topics_to_erase = deleted_space_.topics_to_erase(
         *round.image, spaces, configs.broker_int(config::kDeletedTopicMinFree), round.began_ms);
@@ -106,12 +123,15 @@ void LoadReporter::send(Round round) {
     on_inflows_(*image_, std::move(rates.recent_inflows));
     round.request.broker_id = deps_.settings.id.value;
     round.request.broker_epoch = round.image->broker(deps_.settings.id)->epoch;
+    reported_cordoned_ = is_cordoned();
+    round.request.cordoned = reported_cordoned_;
     round.request.partitions = std::move(rates.smoothed);
     // A lost report is not sent again: the next one replaces it.
     constexpr std::chrono::milliseconds timeout{2000};
     deps_.controller.ask(std::move(round.request), timeout, deps_.home,
                          [self = shared_from_this(), replicas = round.samples.size()](const auto&) {
                              self->schedule(replicas);
+                             self->report_if_cordon_changed();
                          });
 }
 

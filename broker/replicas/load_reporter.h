@@ -13,8 +13,8 @@
 
 namespace broker {
 
-/// Sends this broker's disk usage and traffic to the balancer every few seconds. Lives on the home
-/// shard, and must outlive the work of `shards`.
+/// Sends this broker's disk usage and traffic to the balancer every few seconds, and at once when
+/// it is cordoned or no longer is. Lives on the home shard, and must outlive the work of `shards`.
 class LoadReporter : public std::enable_shared_from_this<LoadReporter> {
   public:
     struct Dependencies {
@@ -38,6 +38,9 @@ class LoadReporter : public std::enable_shared_from_this<LoadReporter> {
   private:
     struct Round;
 
+    bool can_report() const;
+    bool is_cordoned() const;
+    void report_if_cordon_changed();
     void begin_round();
     void sample_shard(Round, size_t shard);
     void add_disks(Round&);
@@ -49,7 +52,8 @@ class LoadReporter : public std::enable_shared_from_this<LoadReporter> {
     TrafficRates rates_;
     DeletedSpace deleted_space_;  // used on the pool, by one round at a time
     metadata::ImagePtr image_;
-    std::unique_ptr<io::Timer> timer_;
+    std::unique_ptr<io::Timer> timer_;  // null during a round
+    bool reported_cordoned_ = false;
     bool stopped_ = false;
 };
 

@@ -19,7 +19,8 @@ std::optional<std::string> Group::upgrade(const classic::Group& from, Turn& turn
         if (!subscription || !assignment)
             return "the subscription or assignment of member " + id + " is malformed";
         if (assignment->has_user_data)
-            return "its assignor passes user data to members; switch to a built-in assignor first";
+            return "its assignor passes user data to members, as librdkafka's cooperative-sticky "
+                   "may; switch to range or roundrobin first, or stop the group";
         CurrentAssignment current{.epoch = generation, .previous_epoch = generation};
         for (const auto& partition : assignment->partitions)
             if (!is_held(partition)) current.assigned.add(partition, generation);

@@ -115,6 +115,35 @@ def test_times_that_mean_nothing(client, topic, timestamp):
     assert list_offset(client, topic, timestamp)[0] == UNSUPPORTED_VERSION
 
 
+def test_a_connection_that_was_meant_for_another_broker(client):
+    ours = cluster_id(client)
+    assert [expect_broker(client, *meant) for meant in ((ours, 0), (None, -1))] == [0, 0]
+    assert [expect_broker(client, *meant) for meant in ((ours, 1), ("another", 0))] == [REBOOTSTRAP_REQUIRED] * 2
+    assert [expect_broker(client, *meant) for meant in ((ours, -1), (None, 0))] == [INVALID_REQUEST] * 2
+
+
+def test_a_record_above_the_decompressed_limit(broker, client, topic):
+    def compressed(*values):
+        records = b"".join(record(i, value) for i, value in enumerate(values))
+        return batch(*values, attributes=GZIP, records=gzip.compress(records))
+
+    large = compressed(b"small", b"a" * 2000)
+    broker("broker", "alter", "--all", "--set", "max.decompressed.message.bytes=1000")
+    try:
+        wait_until(lambda: produce(client, topic, large)[0] == INVALID_RECORD, "the broker's limit applies")
+        assert produce(client, topic, compressed(b"a" * 900, b"b" * 900))[0] == 0
+        broker("topic", "alter", topic, "--set", "max.decompressed.message.bytes=3000")
+        wait_until(lambda: produce(client, topic, large)[0] == 0, "the topic's limit applies")
+    finally:
+        broker("broker", "alter", "--all", "--delete", "max.decompressed.message.bytes")
+
+
+def test_offset_delete_reports_a_missing_group_before_a_missing_topic(client):
+    client.call(Body("FindCoordinator", 0).string("nobody"))
+    body = Body("OffsetDelete", 0).string("nobody").array(["nowhere"], lambda b, t: b.string(t).array([0], Body.i32))
+    wait_until(lambda: client.call(body).i16() == GROUP_NOT_FOUND, "the coordinator misses the group")
+
+
 def test_negative_limits_of_a_fetch(client, topic):
     assert fetch(client, topic, 0, max_bytes=-1)[0] == INVALID_REQUEST
     assert fetch(client, topic, 0, partition_max_bytes=-1)[0] == INVALID_REQUEST

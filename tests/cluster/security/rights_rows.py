@@ -138,7 +138,6 @@ def group_rows(topic: Topic) -> list[KafkaRow]:
         row("OffsetFetch", 8, "describe topic", ([(GROUP, [(name, [0])])], i8(0)), "i[s[s[iqis"),
         row("OffsetFetch", 10, "describe topic", ([(GROUP, None, -1, [(uuid, [0])])], i8(0)), "i[s[u[iqis", by_id=True),
         row("OffsetDelete", 0, "remove group", (GROUP, []), ""),
-        row("OffsetDelete", 0, "read topic", (GROUP, [(name, [(0,)])]), "hi[s[i"),
         row("DeleteGroups", 0, "remove group", (["no-such-group"],), "i[s"),
     ]
 
@@ -169,6 +168,7 @@ def coordinator_rows(topic: Topic) -> list[KafkaRow]:
     name, row = topic.name, KafkaRow
     return [
         row("ConsumerGroupDescribe", 0, "describe topic", ([BUSY_GROUP], i8(0)), "i["),
+        row("OffsetDelete", 0, "read topic", (GROUP, [(name, [(0,)])]), "hi[s[i"),
         row("ShareGroupDescribe", 1, "describe topic", ([BUSY_QUEUE], i8(0)), "i["),
         row("DescribeShareGroupOffsets", 0, "describe topic", ([(BUSY_QUEUE, [(name, [0])])],), "i[s[su[iqi"),
         row("AlterShareGroupOffsets", 0, "read topic", (IDLE_QUEUE, [(name, [(0, i64(0))])]), "ihs[su[i"),

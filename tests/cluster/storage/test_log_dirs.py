@@ -120,3 +120,11 @@ def test_replicas_and_coordinators_move_under_load(cluster, tmp_path):
     consumer.close()
     assert position.offset == load.committed
     assert cluster.consume("orders") == [str(n) for n in range(load.committed)]
+
+
+def test_a_broker_is_cordoned_by_the_paths_of_all_its_directories(cluster, tmp_path):
+    first, second = start(cluster, tmp_path)
+    configure(cluster, "0", "cordoned.log.dirs", f"{first},{second}")
+    wait_until(lambda: "broker 0 is cordoned" in cluster.log(), "the controller knows of the cordon")
+    configure(cluster, "0", "cordoned.log.dirs", first)
+    wait_until(lambda: "broker 0 takes replicas again" in cluster.log(), "the controller knows of its end")
