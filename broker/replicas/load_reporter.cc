@@ -6,6 +6,7 @@
 
 #include "config/balancer_options.h"
 #include "config/broker_options.h"
+#include "config/view.h"
 #include "metadata/broker_flags.h"
 #include "metadata/features.h"
 
