@@ -61,7 +61,7 @@ moldau_library(broker
         link/copier.cc link/copier_reports.cc link/links.cc link/network_peers.cc link/source.cc
         metrics/of_links.cc
         link/sync/context.cc link/sync/group_calls.cc link/sync/groups.cc link/sync/parts.cc link/sync/promoter.cc
-        link/sync/group_options.cc
+        link/sync/auditing.cc link/sync/group_options.cc
         link/sync/report.cc link/sync/rights.cc link/sync/supervisors.cc link/sync/task.cc link/sync/topics.cc
         membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <iterator>
+#include <span>
 #include <utility>
 
 #include "broker/audit/event.h"
+#include "broker/link/sync/auditing.h"
 #include "broker/replicas/metadata_follower.h"
 
 namespace broker::linking {
@@ -25,6 +27,7 @@ std::shared_ptr<const Principal> link_principal(const metadata::Link& link) {
 struct SyncContext::Application {
     std::vector<kafka::SyncLinkRequest> requests;
     Applied done;
+    metadata::ImagePtr before;
     size_t sent = 0;
     int64_t index = 0;  // of the metadata log, after the last response
     base::Result<Rejections> result = Rejections();
@@ -42,6 +45,10 @@ SyncContext::SyncContext(Services& services, Local& local, Peers& peers,
       report_(link_->name, local.shard),
       source_(peers.connect_source(local.shard, std::move(source))),
       home_(peers.connect_home(principal_, kHomeTimeout)) {}
+
+SyncContext::~SyncContext() {
+    for (const auto& work : in_flight_) audit_changes(*work, false);
+}
 
 const metadata::Link& SyncContext::link() {
     if (auto current = image().link(link_->name); current && current->id == link_->id)
@@ -80,7 +87,18 @@ void SyncContext::apply(std::vector<kafka::SyncLinkRequest> requests, Applied do
         request.link_id = current.id;
         request.link_epoch = current.epoch;
     }
-    apply_next(std::make_shared<Application>(Application{std::move(requests), std::move(done)}));
+    const auto work = std::make_shared<Application>(
+        Application{std::move(requests), std::move(done), local_.image});
+    in_flight_.push_back(work);
+    apply_next(work);
+}
+
+void SyncContext::audit_changes(const Application& work, bool is_confirmed) {
+    const CallPtr call = node_call();
+    for (const auto& request : std::span(work.requests).first(work.sent)) {
+        audit_applied_changes(*call, *work.before, link(), request);
+        if (!is_confirmed) audit_unconfirmed_changes(*call, link(), request);
+    }
 }
 
 void SyncContext::apply_next(const std::shared_ptr<Application>& work) {
@@ -89,13 +107,15 @@ void SyncContext::apply_next(const std::shared_ptr<Application>& work) {
             if (work->result.ok() && image().position().index < work->index)
                 work->result =
                     base::unavailable("this broker's metadata is behind the controller's");
+            std::erase(in_flight_, work);
+            audit_changes(*work, work->result.ok());
             work->done(std::move(work->result));
         });
         if (work->index <= image().position().index) return shard().post(std::move(finish));
         return services_.metadata.when_at(work->index, shard(), std::move(finish), kHomeTimeout);
     }
     peers_.sync_link(
-        std::move(work->requests[work->sent++]), kHomeTimeout, shard(),
+        work->requests[work->sent++], kHomeTimeout, shard(),
         guarded([this, work](Peers::Synced outcome) {
             const kafka::Error error =
                 outcome.ok() ? kafka::Error{outcome->response.error_code,

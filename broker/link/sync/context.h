@@ -23,6 +23,10 @@ class SyncContext {
 
     SyncContext(Services&, Local&, Peers&, std::shared_ptr<const metadata::Link>,
                 config::LinkSettings, kafka_client::Settings source);
+    /// Audits the changes that are still in flight.
+    ~SyncContext();
+    SyncContext(const SyncContext&) = delete;
+    SyncContext& operator=(const SyncContext&) = delete;
 
     io::Shard& shard() const { return local_.shard; }
     const metadata::Image& image() const { return *local_.image; }
@@ -40,7 +44,8 @@ class SyncContext {
     CallPtr node_call() const;
 
     /// Sends the requests to the controller in order, up to the first that fails. They are fenced
-    /// by the link's epoch at the time of this call. `done` runs once image() has their effects.
+    /// by the link's epoch at the time of this call. `done` runs once image() has their effects,
+    /// and those are in the audit trail.
     void apply(std::vector<kafka::SyncLinkRequest>, Applied done);
 
     /// Wraps a callback, so that it is dropped if this object is gone.
@@ -56,6 +61,8 @@ class SyncContext {
     struct Application;
 
     void apply_next(const std::shared_ptr<Application>&);
+    /// `is_confirmed`: image() has the effects of all requests that were sent.
+    void audit_changes(const Application&, bool is_confirmed);
 
     Services& services_;
     Local& local_;
@@ -66,6 +73,7 @@ class SyncContext {
     SyncReport report_;
     const std::unique_ptr<kafka_client::Client> source_;
     const SendCall home_;
+    std::vector<std::shared_ptr<Application>> in_flight_;
     const std::shared_ptr<const bool> alive_ = std::make_shared<const bool>(true);
 };
 

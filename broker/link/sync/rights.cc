@@ -4,9 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "broker/audit/changes.h"
 #include "broker/link/sync/task.h"
-#include "broker/requests/auditing.h"
 #include "link/sync_rights.h"
 
 namespace broker::linking {
@@ -39,51 +37,16 @@ struct RightsRound {
 };
 using RightsRoundPtr = std::shared_ptr<RightsRound>;
 
-/// Records the changes under the names of the requests by which a client would have made them.
-void audit_rights(const Call& call, const kafka::SyncLinkRequest& applied) {
-    const auto sink = [&call](kafka::ApiKey api) {
-        return audit::ChangeSink{
-            *call.local.image, [&call, api](audit::Change change) {
-                record_audit_event(call.local, {.client = audit_client(call),
-                                                .operation = std::string(kafka::api_of(api).name),
-                                                .resource_type = std::move(change.resource_type),
-                                                .resource = std::move(change.resource),
-                                                .details = std::move(change.details)});
-            }};
-    };
-    audit::describe(kafka::CreateAclsRequest{.creations = applied.added_acls}, {},
-                    sink(kafka::ApiKey::create_acls));
-    audit::describe(kafka::CreateAclsRequest{.creations = applied.removed_acls}, {},
-                    sink(kafka::ApiKey::delete_acls));
-    kafka::AlterClientQuotasRequest quotas;
-    for (const auto& row : applied.quotas)
-        quotas.entries.push_back({row.entity, {{row.key, row.value, row.remove}}});
-    audit::describe(quotas, {}, sink(kafka::ApiKey::alter_client_quotas));
-}
-
-void apply_rights(const RightsRoundPtr& round, const std::vector<kafka::SyncLinkRequest>& requests,
+void apply_rights(const RightsRoundPtr& round, std::vector<kafka::SyncLinkRequest> requests,
                   size_t count) {
-    auto on_applied = [round, count,
-                       requests](const base::Result<SyncContext::Rejections>& rejections) {
-        SyncContext& context = round->context;
-        const CallPtr call = context.node_call();
-        for (const auto& request : requests)
-            audit_rights(*call, links::applied_rights(context.image(), context.link(), request));
-        if (!rejections.ok()) {
-            record_audit_event(call->local, {.client = audit_client(*call),
-                                             .operation = "SyncLink",
-                                             .resource_type = "link",
-                                             .resource = context.link().name,
-                                             .outcome = audit::Outcome::unknown,
-                                             .details = {{"part", round->part}}});
-            return round->fail(base::message(rejections.status()));
-        }
+    auto on_applied = [round, count](const base::Result<SyncContext::Rejections>& rejections) {
+        if (!rejections.ok()) return round->fail(base::message(rejections.status()));
         if (!round->errors.empty()) return round->fail(round->errors.text());
         for (const auto& rejection : *rejections)
             round->notes.add(rejection.message, rejection.name);
         round->succeed(count - std::min(count, rejections->size()));
     };
-    round->context.apply(requests, std::move(on_applied));
+    round->context.apply(std::move(requests), std::move(on_applied));
 }
 
 void describe_acls(const RightsRoundPtr& round, rights::ResourceType type, Continuation next) {
