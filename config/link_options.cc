@@ -138,4 +138,14 @@ bool is_link_secret(std::string_view name) {
     return name.ends_with(".key") || name.ends_with(".key.pem") || name.ends_with(".token");
 }
 
+bool is_encrypted_secret(std::string_view name, std::string_view value) {
+    return is_link_secret(name) && value.starts_with(kEncryptedPrefix);
+}
+
+bool has_encrypted_secrets(const Configs& options) {
+    return std::ranges::any_of(options, [](const auto& option) {
+        return is_encrypted_secret(option.first, option.second);
+    });
+}
+
 }  // namespace config

@@ -54,4 +54,12 @@ std::optional<bool> follows_log_start(const Configs&);
 /// Whether the option's value must never be shown or logged.
 bool is_link_secret(std::string_view name);
 
+/// The broker option whose key encrypts those values (link/secrets.h).
+inline constexpr char kLinkSecretKey[] = "link.secret.key";
+/// Begins the stored form of an encrypted value, from metadata.version 13 on.
+inline constexpr std::string_view kEncryptedPrefix = "$moldau-aes-256-gcm$";
+
+bool is_encrypted_secret(std::string_view name, std::string_view value);
+bool has_encrypted_secrets(const Configs& options);
+
 }  // namespace config

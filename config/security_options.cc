@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "config/link_options.h"
 #include "security/identity/jaas.h"
 #include "security/identity/principal_rules.h"
 #include "security/rights/authorizer.h"
@@ -192,6 +193,16 @@ std::vector<Option> token_options() {
     };
 }
 
+std::vector<Option> link_key_options() {
+    return {
+        password(kLinkSecretKey,
+                 "The key that encrypts the passwords and private keys of links in the metadata: "
+                 "at least 20 random characters, the same on all brokers. After a change, give "
+                 "each link its credentials again. Not set: they are stored in plain text.")
+            .own(),
+    };
+}
+
 std::vector<Option> authorization_options() {
     return {
         string("authorizer.class.name", "",
@@ -241,6 +252,13 @@ base::Status check_is_path(std::string_view path, std::string_view secret) {
     return base::invalid("it is for the name of a file, not for what is in it");
 }
 
+/// The key is not stretched, so a short one could be guessed from a copy of a disk.
+base::Status check_link_key(std::string_view key) {
+    constexpr size_t min_characters = 20;
+    if (key.size() >= min_characters) return base::ok();
+    return base::invalid("it needs at least 20 random characters, as from openssl rand -hex 32");
+}
+
 base::Status check_authorizer(std::string_view name) {
     if (std::ranges::find(kAuthorizers, name) != std::end(kAuthorizers)) return base::ok();
     return base::invalid("it is not supported; there is only " + std::string(kAuthorizers[1]));
@@ -251,7 +269,7 @@ base::Status check_authorizer(std::string_view name) {
 std::vector<Option> security_options() {
     std::vector<Option> out;
     for (auto part : {key_options(), tls_options(), sasl_options(), oauth_options(),
-                      token_options(), authorization_options()})
+                      token_options(), link_key_options(), authorization_options()})
         for (auto& option : part) out.push_back(std::move(option));
     return out;
 }
@@ -275,6 +293,7 @@ base::Status check_security_text(const Option& option, std::string_view text) {
     const auto check = [&]() -> base::Status {
         if (option.name == kJaas) return check_plain_users(text);
         if (option.name == kAuthorizer) return check_authorizer(text);
+        if (option.name == kLinkSecretKey) return check_link_key(text);
         if (option.name == "ssl.principal.mapping.rules")
             return identity::PrincipalRules::parse(text).status();
         if (option.name == "sasl.oauthbearer.jwks.endpoint.url") return check_url(text);

@@ -1,7 +1,8 @@
 // AlterLink and DescribeLinks. The controller decides; this broker checks what needs TLS or a
-// connection to the source.
+// connection to the source, and encrypts the secrets.
 #include "controller/decisions/links.h"
 
+#include "broker/access/link_credentials.h"
 #include "broker/handlers/controlled.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/rights.h"
@@ -10,6 +11,8 @@
 #include "controller/decisions/security.h"
 #include "io/shard.h"
 #include "kafka_client/cluster.h"
+#include "kafka_client/secret.h"
+#include "link/secrets.h"
 #include "metadata/features.h"
 
 namespace broker::handlers {
@@ -20,9 +23,12 @@ using LinkAction = kafka::AlterLinkRequest::Action;
 using AlterLinkReply = Reply<kafka::AlterLinkResponse>;
 
 /// The client settings that the link has after the request.
-kafka::Outcome<kafka_client::Settings> source_settings(const metadata::Link* link,
+kafka::Outcome<kafka_client::Settings> source_settings(const Settings& broker,
+                                                       const metadata::Link* link,
                                                        const kafka::AlterLinkRequest& request) {
     constexpr auto invalid = kafka::ErrorCode::invalid_config;
+    if (const auto status = links::check_not_encrypted(request.options); !status.ok())
+        return kafka::Error{invalid, base::message(status)};
     const auto options = controller::link_options_after(link, request);
     if (!options) return options.error();
     const auto parsed = config::parse_link_options(*options);
@@ -30,7 +36,7 @@ kafka::Outcome<kafka_client::Settings> source_settings(const metadata::Link* lin
     for (const auto& [name, value] : parsed->client)
         if (!kafka_client::is_client_option(name))
             return kafka::Error{invalid, "a link has no option " + config::printable_key(name)};
-    auto settings = kafka_client::parse_settings(parsed->client, io::wall_clock());
+    auto settings = linking::parse_client_options(broker, *parsed);
     if (!settings.ok()) return kafka::Error{invalid, base::message(settings.status())};
     return *std::move(settings);
 }
@@ -66,8 +72,12 @@ void alter_link_options(const CallPtr& call, kafka::AlterLinkRequest request,
     if (!link && request.action == LinkAction::alter)
         return reply(controller::refused(request, controller::no_such_link(request.name)));
     auto settings =
-        source_settings(request.action == LinkAction::create ? nullptr : link.get(), request);
+        source_settings(call->services.settings,
+                        request.action == LinkAction::create ? nullptr : link.get(), request);
     if (!settings) return reply(controller::refused(request, settings.error()));
+    if (const std::string key = linking::secret_key(call->services.settings);
+        !key.empty() && metadata::safeguards_served(image))
+        links::encrypt_secrets(request.options, key, kafka_client::random_secret);
     if (request.action == LinkAction::alter)
         return forward_unless_denied(call, std::move(request), std::move(reply), std::nullopt);
     contact_source(call, *std::move(settings), std::move(request), std::move(reply));

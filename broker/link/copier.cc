@@ -114,7 +114,7 @@ void Copier::update_source(Link& link) {
             if (led->is_fetching()) fetching.push_back(led);
     if (fetching.empty()) return link.source.reset();
     if (!link.source && link.source_error.empty()) {
-        auto settings = client_settings(*link.metadata, link.settings);
+        auto settings = client_settings(services_.settings, *link.metadata, link.settings);
         if (!settings.ok()) link.source_error = base::message(settings.status());
         else
             link.source = std::make_unique<Source>(

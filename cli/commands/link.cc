@@ -20,6 +20,13 @@ void print_link(const Common& common, const DescribedLink& link, bool by_partiti
         std::fputs(link_status_text(link, by_partition, has_colour(STDOUT_FILENO)).c_str(), stdout);
 }
 
+/// After a change that has succeeded, so a failure to describe the link is no error.
+void warn_of_plain_text(const LinkCommand& command) {
+    const auto link = command.describe();
+    if (const auto warning = link.ok() ? secrets_warning(*link) : std::nullopt)
+        print_warning(*warning);
+}
+
 struct LinkCreate : LinkCommand {
     LinkFlags flags;
     CopyWait wait;
@@ -77,6 +84,7 @@ struct LinkAlter : LinkCommand {
                 "another option of: moldau link alter --help");
         RETURN_IF_ERROR(send(request).status());
         print_done(common.format, {name}, "altered");
+        warn_of_plain_text(*this);
         return base::ok();
     }
 
@@ -236,6 +244,7 @@ base::Status CopyWait::finish(const LinkCommand& command, const Json* extra) con
         print(link);
     } else {
         std::printf("To see its progress: moldau link status %s --wait\n", command.name.c_str());
+        warn_of_plain_text(command);
     }
     return base::ok();
 }

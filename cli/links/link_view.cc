@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/contains.h"
 #include "cli/cluster/partition_leaders.h"
+#include "link/secrets.h"
 #include "link/sync_positions.h"
 #include "spdlog/fmt/fmt.h"
 
@@ -109,8 +111,17 @@ Table link_syncs_table(const DescribedLink& link) {
     return out;
 }
 
+std::vector<std::string> unencrypted_secrets(const DescribedLink& link) {
+    std::vector<std::string> out;
+    for (const auto& option : link.options)
+        if (!option.value && !base::contains(link.encrypted_options, option.name))
+            out.push_back(option.name);
+    return out;
+}
+
 std::vector<std::string> link_warnings(const DescribedLink& link, const CopyTotals& totals) {
     std::vector<std::string> out = cut_over_losses(link);
+    if (const auto warning = secrets_warning(link)) out.push_back(*warning);
     if (link.state == base::LinkState::finished) return out;
     if (!totals.error.empty()) out.push_back("fetching is retried: " + totals.error);
     for (const kafka::SyncProgress& sync : link.sync)
@@ -191,6 +202,7 @@ Json link_json(const DescribedLink& link, bool with_topics) {
              {"bytes_per_second", totals.bytes_per_second},
              {"promote_error", link_string(link.drain_error)},
              {"options", std::move(options)},
+             {"plain_text_secrets", unencrypted_secrets(link)},
              {"syncs", std::move(syncs)},
              {"deleted_topics", link.deleted_topics}};
     if (!with_topics) return out;
@@ -223,6 +235,12 @@ std::string link_status_text(const DescribedLink& link, bool by_partition, bool 
         labelled_lines(paint("warning:", Colour::yellow), link_warnings(link, totals));
     if (!problems.empty()) out += "\n" + problems;
     return out;
+}
+
+std::optional<std::string> secrets_warning(const DescribedLink& link) {
+    const auto secrets = unencrypted_secrets(link);
+    if (secrets.empty()) return std::nullopt;
+    return links::plain_text_warning(link.name, secrets);
 }
 
 std::vector<std::string> link_failures(const DescribedLink& link) {

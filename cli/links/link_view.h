@@ -18,6 +18,9 @@ Json link_json(const DescribedLink&, bool with_topics = true);
 /// A headline, a row for each topic or partition, the syncs, and the problems.
 std::string link_status_text(const DescribedLink&, bool by_partition, bool colour);
 
+/// Set if the cluster stores a password or key of the link in plain text.
+std::optional<std::string> secrets_warning(const DescribedLink&);
+
 /// "orders-3: diverged at offset 120: …" for each failed partition of a read-only topic.
 std::vector<std::string> link_failures(const DescribedLink&);
 /// The first few lines, each after a newline, and the number of the others.

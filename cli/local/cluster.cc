@@ -259,8 +259,8 @@ base::Result<Started> start_broker(const Member& member, const std::string& vote
     if (security.is_enabled()) {
         ASSIGN_OR_RETURN(const auto options, security.broker_options(folder));
         for (const std::string& one : options) set(one);
-        how.environment = security.broker_environment();
     }
+    ASSIGN_OR_RETURN(how.environment, security.broker_environment());
     ASSIGN_OR_RETURN(const std::string overrides, folder.write_overrides(member.settings.set));
     how.arguments.insert(how.arguments.end(), {"--set-from", overrides});
     how.log_path = folder.log_path();

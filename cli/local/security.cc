@@ -23,6 +23,12 @@ constexpr const char* mechanism = "SCRAM-SHA-256";
 /// All brokers share this name, so none needs to know how many there are.
 constexpr const char* node_name = "moldau-node";
 constexpr const char* token_key_variable = "MOLDAU_DELEGATION_TOKEN_SECRET_KEY";
+constexpr const char* link_key_variable = "MOLDAU_LINK_SECRET_KEY";
+
+base::Status ensure_key_file(const std::string& path) {
+    if (std::filesystem::exists(path)) return base::ok();
+    return write_file(path, kafka_client::random_secret() + "\n", secret_mode);
+}
 
 /// Java reads properties as ISO 8859-1, so other characters need the escapes that JSON has too.
 std::string ascii_escaped(const std::string& path) {
@@ -86,9 +92,7 @@ base::Status Security::rebase_client_settings() const {
 base::Status Security::enable() const {
     if (!std::filesystem::exists(client_path())) RETURN_IF_ERROR(write_client_settings());
     RETURN_IF_ERROR(rebase_client_settings());
-    if (!std::filesystem::exists(token_key_path()))
-        RETURN_IF_ERROR(
-            write_file(token_key_path(), kafka_client::random_secret() + "\n", secret_mode));
+    RETURN_IF_ERROR(ensure_key_file(token_key_path()));
     // The authority comes last, because its key marks the setup as complete.
     ASSIGN_OR_RETURN(const Authority authority, Authority::open(path_, io::wall_clock()));
     return authority.ensure_certified({first_user, {}}, admin_path(), io::wall_clock()).status();
@@ -112,12 +116,19 @@ base::Result<std::vector<std::string>> Security::broker_options(const BrokerFold
 }
 
 /// The user's own variables take precedence.
-std::vector<std::string> Security::broker_environment() const {
-    const std::string file_variable = absl::StrCat(token_key_variable, "_FILE");
-    const bool is_set =
-        std::getenv(token_key_variable) != nullptr || std::getenv(file_variable.c_str()) != nullptr;
-    if (is_set || !std::filesystem::exists(token_key_path())) return {};
-    return {absl::StrCat(file_variable, "=", token_key_path())};
+base::Result<std::vector<std::string>> Security::broker_environment() const {
+    RETURN_IF_ERROR(ensure_key_file(link_key_path()));
+    std::vector<std::string> out;
+    const auto add = [&out](const char* variable, const std::string& path) {
+        const std::string file_variable = absl::StrCat(variable, "_FILE");
+        const bool is_set =
+            std::getenv(variable) != nullptr || std::getenv(file_variable.c_str()) != nullptr;
+        if (!is_set && std::filesystem::exists(path))
+            out.push_back(absl::StrCat(file_variable, "=", path));
+    };
+    add(link_key_variable, link_key_path());
+    if (is_enabled()) add(token_key_variable, token_key_path());
+    return out;
 }
 
 base::Result<Access> Security::access() const {

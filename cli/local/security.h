@@ -16,6 +16,8 @@ namespace cli::local {
 ///   admin.pem          that user's certificate, for gRPC
 ///   token.key          the key that derives the secrets of delegation tokens
 ///   broker-ID/node.pem a broker's certificate and key
+/// Every cluster, also an open one, has:
+///   link.key           the key that encrypts the credentials of links
 class Security {
   public:
     explicit Security(std::string cluster_path) : path_(std::move(cluster_path)) {}
@@ -27,7 +29,8 @@ class Security {
     /// Options that override the broker's server.properties. Creates or renews its certificate.
     base::Result<std::vector<std::string>> broker_options(const BrokerFolder&) const;
     /// NAME=VALUE pairs that point the broker to its secrets. Options are visible to other users.
-    std::vector<std::string> broker_environment() const;
+    /// Creates link.key if it is missing.
+    base::Result<std::vector<std::string>> broker_environment() const;
 
     std::string client_path() const { return path_ + "/client.properties"; }
     /// The settings in client.properties, or the defaults if the cluster is not secured.
@@ -39,6 +42,7 @@ class Security {
     std::string users_path() const { return path_ + "/initial.users"; }
     std::string admin_path() const { return path_ + "/admin.pem"; }
     std::string token_key_path() const { return path_ + "/token.key"; }
+    std::string link_key_path() const { return path_ + "/link.key"; }
     base::Result<std::string> first_password() const;
     base::Status write_client_settings() const;
     /// After the cluster's directory was moved or copied.

@@ -68,14 +68,14 @@ TEST_F(SecurityTest, SecretsArePrivateAndNotInOptions) {
     const auto options = security_.broker_options(folder);
     ASSERT_TRUE(options.ok()) << options.status();
     EXPECT_THAT(*options, Contains("super.users=User:admin;User:CN=admin;User:CN=moldau-node"));
-    EXPECT_THAT(security_.broker_environment(),
+    EXPECT_THAT(security_.broker_environment().value(),
                 Contains("MOLDAU_DELEGATION_TOKEN_SECRET_KEY_FILE=" + path_ + "/token.key"));
     const std::string secret = security_.access()->secret;
     for (const std::string& option : *options)
         EXPECT_EQ(option.find(secret), std::string::npos) << option;
     for (const std::string& file :
-         {path_ + "/initial.users", path_ + "/token.key", security_.client_path(),
-          Authority::key_path(path_), folder.certificate_path()})
+         {path_ + "/initial.users", path_ + "/token.key", path_ + "/link.key",
+          security_.client_path(), Authority::key_path(path_), folder.certificate_path()})
         EXPECT_TRUE(only_for_owner(file)) << file;
 }
 

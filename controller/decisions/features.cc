@@ -4,11 +4,13 @@
 #include <optional>
 #include <set>
 
+#include "config/link_options.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/registry_topic.h"
 #include "controller/decisions/shared_defaults.h"
 #include "metadata/broker_flags.h"
 #include "metadata/internal_topics.h"
+#include "metadata/link.h"
 #include "metadata/records.h"
 #include "metadata/safeguards.h"
 #include "security/rights/acls.h"
@@ -35,6 +37,13 @@ bool has_or_had_links(const metadata::Image& image) {
     for (const auto& [name, topic] : image.topics())
         if (topic->copy) return true;
     return !image.links().empty();
+}
+
+/// The name of a link whose secrets are encrypted; empty if there is none.
+std::string link_with_encrypted_secrets(const metadata::Image& image) {
+    for (const auto& [name, link] : image.links())
+        if (config::has_encrypted_secrets(link->options)) return name;
+    return {};
 }
 
 /// Why nodes that know no higher level of metadata.version than this could not take part in the
@@ -159,6 +168,11 @@ std::optional<Error> refused_update(const State& state, const std::vector<Quorum
         if (const auto difference = first_unshared_value(state.image))
             return refused("at level " + std::to_string(level) +
                            " each node would use its own value again: " + *difference);
+    if (const auto link = link_with_encrypted_secrets(state.image);
+        level < metadata::kLevelWithSafeguards && !link.empty())
+        return refused("link " + link + " has encrypted credentials, which nodes of level " +
+                       std::to_string(level) + " can't read: delete it, or remove " +
+                       config::kLinkSecretKey + " from the brokers and set them again");
     if (auto why = needs_more_than(level, state); !why.empty()) return refused(std::move(why));
     return std::nullopt;
 }

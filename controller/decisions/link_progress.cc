@@ -72,9 +72,11 @@ kafka::DescribeLinksResponse::Link LinkProgress::describe_link(const metadata::I
         .drain_error = link.drain.error,
         .supervisor = metadata::supervisor_of(image, link).value};
     out.deleted_topics.assign(link.deleted_topics.begin(), link.deleted_topics.end());
-    for (const auto& [name, value] : link.options)
+    for (const auto& [name, value] : link.options) {
         out.options.push_back(
             {name, config::is_link_secret(name) ? std::nullopt : std::optional(value)});
+        if (config::is_encrypted_secret(name, value)) out.encrypted_options.push_back(name);
+    }
     if (const auto parts = syncs_.find(link.id); parts != syncs_.end())
         for (const auto& [part, report] : parts->second) {
             auto& progress = out.sync.emplace_back(report.progress);

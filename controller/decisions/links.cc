@@ -146,6 +146,8 @@ std::optional<Error> LinkChange::create(const base::Uuid& id) {
 std::optional<Error> LinkChange::set_options() {
     auto options = link_options_after(old_.get(), request_);
     if (!options) return options.error();
+    if (config::has_encrypted_secrets(*options) && !metadata::safeguards_served(image_))
+        return needs_level("Encrypted credentials", metadata::kLevelWithSafeguards);
     link_.options = *std::move(options);
     // A partition that appears later, or whose leader changes, must not start at its end of then.
     if (const auto start = link_.options.find("start");

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "config/link_options.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/link_progress.h"
 #include "controller/decisions/producer_ids.h"
@@ -261,6 +262,30 @@ TEST_F(LinksTest, TheLevelStaysWhileATopicWasCopied) {
                 testing::HasSubstr("topics that links copied"));
     delete_orders();
     EXPECT_EQ(update_features(cluster_.state(), {}, request).response.error_code, Code::none);
+}
+
+TEST_F(LinksTest, EncryptedSecretsExistOnlyFromLevel13) {
+    const kafka::AlterLinkRequest encrypting{
+        .name = "old",
+        .action = Action::alter,
+        .options = {{"sasl.jaas.config", std::string(config::kEncryptedPrefix) + "salt$bytes"}}};
+    const auto encrypted_options = [&] {
+        return LinkProgress().describe(*cluster_.image(), {"old"}, 0).links.at(0).encrypted_options;
+    };
+    set_level(metadata::kLevelWithLinks);
+    EXPECT_EQ(alter(encrypting).error_code, Code::unsupported_version);
+    EXPECT_THAT(encrypted_options(), testing::IsEmpty());
+    set_level(metadata::kLevelWithSafeguards);
+    EXPECT_EQ(alter(encrypting).error_code, Code::none);
+    EXPECT_THAT(encrypted_options(), testing::ElementsAre("sasl.jaas.config"));
+
+    kafka::UpdateFeaturesRequest request;
+    auto& update = request.feature_updates.emplace_back();
+    update.feature = metadata::kMetadataVersion;
+    update.max_version_level = metadata::kLevelWithLinks;
+    update.allow_downgrade = true;
+    EXPECT_THAT(update_features(cluster_.state(), {}, request).response.error_message,
+                testing::Optional(testing::HasSubstr("link old has encrypted credentials")));
 }
 
 TEST_F(LinksTest, DescriptionsHideSecretsAndOldProgress) {

@@ -88,6 +88,7 @@ struct DescribeLinksResponse {
         std::vector<SyncProgress> sync;    // empty: the supervisor has not reported
         std::vector<Topic> topics;
         std::vector<std::string> deleted_topics = {};
+        std::vector<std::string> encrypted_options = {};  // other secrets are stored in plain text
 
         static void fields(auto& m, auto& f) {
             f("name", m.name);
@@ -100,6 +101,7 @@ struct DescribeLinksResponse {
             f("sync", m.sync);
             f("topics", m.topics);
             f.tag(0, "deleted_topics", m.deleted_topics, always);
+            f.tag(1, "encrypted_options", m.encrypted_options, always);
         }
         bool operator==(const Link&) const = default;
     };

@@ -2,8 +2,8 @@ moldau_library(identity
     COLD
         bearer.cc certificate.cc crypto.cc expiry.cc group_claim.cc issuer.cc jaas.cc jks.cc jwt.cc key_formats.cc
         keys.cc login.cc mechanism.cc node_identity.cc pem.cc pkcs12.cc plain.cc principal_rules.cc principal_source.cc
-        renewal.cc revocation.cc scram.cc scram_text.cc subject.cc trust.cc
-    DEPS base absl::strings OpenSSL::Crypto re2::re2 nlohmann_json::nlohmann_json)
+        renewal.cc revocation.cc scram.cc scram_text.cc subject.cc trust.cc encryption.cc
+    DEPS base absl::strings OpenSSL::Crypto regex nlohmann_json::nlohmann_json)
 
 moldau_test(identity_test
     SOURCES

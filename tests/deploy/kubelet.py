@@ -51,6 +51,8 @@ class StatefulSet:
         for one in self.container["env"]:
             if "value" in one:
                 value = re.sub(r"\$\((\w+)\)", lambda found: defined[found[1]], one["value"])
+            elif one["valueFrom"].get("secretKeyRef", {}).get("optional"):
+                continue
             else:
                 value = fields[one["valueFrom"]["fieldRef"]["fieldPath"]]
             defined[one["name"]] = value

@@ -5,6 +5,7 @@
 
 #include "broker/link/client_settings.h"
 #include "broker/link/sync/promoter.h"
+#include "link/secrets.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::linking {
@@ -38,6 +39,9 @@ class Supervisors::Supervisor {
           parts_(context_),
           promoter_(context_, parts_) {
         spdlog::info("[link {}] this broker now syncs its topics, groups and rights", link->name);
+        if (const auto secrets = links::plain_text_secrets(link->options); !secrets.empty())
+            spdlog::warn("[link {}] credentials are not encrypted: {}", link->name,
+                         links::plain_text_warning(link->name, secrets));
         if (!source.ok()) context_.report().failed("options", base::message(source.status()));
         parts_.start();
         report_later();
@@ -89,7 +93,7 @@ void Supervisors::on_image() {
         if (!supervisor || !supervisor->serves(*link)) {
             auto settings = config::parse_link_options(link->options);
             if (!settings.ok()) continue;
-            const auto source = client_settings(*link, *settings);
+            const auto source = client_settings(services_.settings, *link, *settings);
             supervisor = std::make_unique<Supervisor>(*this, link, *std::move(settings), source);
         }
         supervisor->on_image();

@@ -58,6 +58,9 @@ tls:
   # connections without TLS from each other.
   open: ""
 
+# The secret whose entry "key" encrypts the credentials of links. If it does not exist, they are stored in plain text.
+linkKeySecret: moldau-link-key
+
 # HOST:PORT. All clients are told this one address, and any broker takes what is another's.
 singleEndpoint: ""
 

@@ -100,6 +100,13 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # Encrypts the credentials of links, if the secret exists.
+            - name: MOLDAU_LINK_SECRET_KEY
+              valueFrom:
+                secretKeyRef:
+                  name: {{ .Values.linkKeySecret | default "moldau-link-key" }}
+                  key: key
+                  optional: true
             {{- if eq .Values.external.type "NodePort" }}
             - name: MACHINE
               valueFrom:

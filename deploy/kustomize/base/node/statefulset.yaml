@@ -66,6 +66,13 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # Encrypts the credentials of links, if the secret exists.
+            - name: MOLDAU_LINK_SECRET_KEY
+              valueFrom:
+                secretKeyRef:
+                  name: moldau-link-key
+                  key: key
+                  optional: true
             # For clients in this Kubernetes cluster. Components that add listeners refer to these.
             - name: CLIENT_LISTENERS
               value: PLAINTEXT://:9092

@@ -1,0 +1,29 @@
+#pragma once
+#include <string>
+
+#include "base/status.h"
+#include "broker/settings.h"
+#include "config/link_options.h"
+#include "io/shard.h"
+#include "kafka_client/settings.h"
+#include "link/secrets.h"
+
+namespace broker::linking {
+
+/// The value of link.secret.key; empty if it is not set.
+inline std::string secret_key(const Settings& broker) {
+    const auto found = broker.static_configs.find(config::kLinkSecretKey);
+    return found == broker.static_configs.end() ? "" : found->second;
+}
+
+/// Decrypts and parses the link's client properties.
+inline base::Result<kafka_client::Settings> parse_client_options(
+    const Settings& broker, const config::LinkSettings& options) {
+    const auto properties = links::decrypt_secrets(options.client, secret_key(broker));
+    if (!properties.ok())
+        return base::precondition("broker " + std::to_string(broker.id.value) + " " +
+                                  base::message(properties.status()));
+    return kafka_client::parse_settings(*properties, io::wall_clock());
+}
+
+}  // namespace broker::linking
