@@ -276,6 +276,13 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "waits; Kafka archives it anyway",
      .why = "No rejected record is lost",
      .test = "share/partition/share_partition_test.cc::ArchivesARecordOnlyAfterItsDeadLetter"},
+    {.name = "dead-letter-rights",
+     .what =
+         "Naming a group's dead-letter topic needs [WRITE on it](security.md#acls), and copying "
+         "records there also READ on the group",
+     .why = "A group's owner can't write to a topic that is denied to them",
+     .test = "controller/service/service_test.cc::"
+             "RoutingDeadLettersNeedsTheRightsToWriteAndToReadThem"},
     {.name = "share-state",
      .what = "A share partition's [start offset is stored](decisions/"
              "0039-share-partitions-live-with-their-leader.md) before its first delivery, and only "

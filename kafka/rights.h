@@ -135,6 +135,8 @@ inline constexpr auto api_rights = [] {
         {ApiKey::alter_configs, on_topic(alter_configs)},
         {ApiKey::alter_configs, on_group(alter_configs)},
         {ApiKey::alter_configs, on_cluster(alter_configs)},
+        {ApiKey::alter_configs, on_topic(write)},  // to send dead letters to it
+        {ApiKey::alter_configs, on_group(read)},   // to copy its records there
         {ApiKey::alter_replica_log_dirs, on_cluster(alter)},
         {ApiKey::describe_log_dirs, on_cluster(describe)},
         {ApiKey::sasl_authenticate, {}},
@@ -149,6 +151,8 @@ inline constexpr auto api_rights = [] {
         {ApiKey::incremental_alter_configs, on_topic(alter_configs)},
         {ApiKey::incremental_alter_configs, on_group(alter_configs)},
         {ApiKey::incremental_alter_configs, on_cluster(alter_configs)},
+        {ApiKey::incremental_alter_configs, on_topic(write)},  // to send dead letters to it
+        {ApiKey::incremental_alter_configs, on_group(read)},   // to copy its records there
         {ApiKey::alter_partition_reassignments, on_cluster(alter)},
         {ApiKey::list_partition_reassignments, on_cluster(describe)},
         {ApiKey::offset_delete, on_group(remove)},

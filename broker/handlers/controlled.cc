@@ -169,6 +169,7 @@ std::optional<kafka::Error> BrokerCheck::why_refused(const kafka::Right& right,
     if (auto why = broker::authorization_error(call_, right, name)) return why;
     // The partition count of __consumer_offsets decides where each group's offsets are stored.
     if (right.on != ResourceType::topic || right.operation == Operation::alter_configs ||
+        right.operation == Operation::write ||
         metadata::topic_policy(image(), name).clients_may_manage)
         return std::nullopt;
     return kafka::Error{kafka::ErrorCode::invalid_topic_exception,

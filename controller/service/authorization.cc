@@ -1,6 +1,8 @@
 #include "controller/service/authorization.h"
 
+#include "config/group_options.h"
 #include "controller/service/denial.h"
+#include "kafka/printable.h"
 
 namespace controller {
 
@@ -20,6 +22,55 @@ auto take_refused_topics(RightsCheck& check, const kafka::Right& right, Request&
     return out;
 }
 
+/// The options of a group that decide what brokers write to which topic on its behalf.
+struct DeadLetterRoute {
+    std::string topic;
+    bool copies_records = false;
+
+    /// Parses the value as the decision will, which also rejects an invalid one.
+    void set(const std::string& name, const std::string& text) {
+        const bool is_topic = name == "errors.deadletterqueue.topic.name";
+        if (!is_topic && name != "errors.deadletterqueue.copy.record.enable") return;
+        const auto value = base::parse(*config::group_options().find(name), text);
+        if (is_topic) topic = value.ok() ? std::get<std::string>(*value) : "";
+        else copies_records = value.ok() && std::get<bool>(*value);
+    }
+};
+
+template <class Resource>
+DeadLetterRoute route_after(const DeadLetterRoute& before, const Resource& group) {
+    constexpr bool is_incremental = requires { group.configs.front().config_operation; };
+    DeadLetterRoute after = is_incremental ? before : DeadLetterRoute{};
+    for (const auto& change : group.configs) {
+        bool deletes = false;
+        if constexpr (is_incremental) deletes = change.config_operation == 1;
+        after.set(change.name, deletes ? "" : change.value.value_or(""));
+    }
+    return after;
+}
+
+/// Brokers write dead letters with their own rights, so the client that routes them must have the
+/// rights instead. A route that stays as it is, or carries less, needs none.
+template <kafka::ApiKey api, class Resource>
+std::optional<kafka::Error> why_route_refused(RightsCheck& check, const Resource& group) {
+    constexpr auto to_write =
+        kafka::right(api, rights::Operation::write, rights::ResourceType::topic);
+    constexpr auto to_read =
+        kafka::right(api, rights::Operation::read, rights::ResourceType::group);
+    DeadLetterRoute before;
+    for (const auto& [name, value] : check.image().group_configs(group.resource_name))
+        before.set(name, value);
+    const DeadLetterRoute after = route_after(before, group);
+    const bool begins_to_copy = after.copies_records && !before.copies_records;
+    if (after.topic.empty() || (after.topic == before.topic && !begins_to_copy))
+        return std::nullopt;
+    auto error = check.why_refused(to_write, after.topic);
+    if (!error && after.copies_records) error = check.why_refused(to_read, group.resource_name);
+    if (error)
+        error->message += ", to send the group's dead letters to " + kafka::printable(after.topic);
+    return error;
+}
+
 template <class Request>
 auto take_refused_configs(RightsCheck& check, Request& request) {
     typename ResponseTo<Request>::type out;
@@ -29,7 +80,9 @@ auto take_refused_configs(RightsCheck& check, Request& request) {
             const auto [right, name] =
                 kafka::config_right<Request::api.key, rights::Operation::alter_configs>(
                     resource.resource_type, resource.resource_name);
-            return check.why_refused(right, name);
+            auto error = check.why_refused(right, name);
+            if (error || right.on != rights::ResourceType::group) return error;
+            return why_route_refused<Request::api.key>(check, resource);
         },
         out);
     return out;

@@ -226,6 +226,40 @@ TEST_F(ForwardedRights, DeletingByNameNeedsDescribeToo) {
     EXPECT_TRUE(image()->topic("a"));
 }
 
+TEST_F(ForwardedRights, RoutingDeadLettersNeedsTheRightsToWriteAndToReadThem) {
+    using Change = kafka::IncrementalAlterConfigsRequest::AlterableConfig;
+    const std::string topic = "errors.deadletterqueue.topic.name";
+    const std::string copy = "errors.deadletterqueue.copy.record.enable";
+    const auto request = [](const Change& change) {
+        return kafka::IncrementalAlterConfigsRequest{{{32, "a", {change}}}};
+    };
+    const auto as_ann = [&](const auto& any) {
+        return try_to(any, ann)->response.responses.at(0).error_code;
+    };
+    const auto allow_on_group = [&](rights::Operation operation) {
+        auto grant = acl("User:ann", operation);
+        grant.creations.at(0).resource_type = static_cast<int8_t>(rights::ResourceType::group);
+        ask(grant);
+    };
+    start();
+    allow_on_group(rights::Operation::alter_configs);
+    EXPECT_EQ(as_ann(request({topic, 0, "a"})), denied);
+    EXPECT_EQ(as_ann(kafka::AlterConfigsRequest{{{32, "a", {{topic, "a"}}}}}), denied);
+
+    ask(request({topic, 0, "a"}));
+    EXPECT_EQ(as_ann(kafka::AlterConfigsRequest{{{32, "a", {{topic, "a"}}}}}), ErrorCode::none)
+        << "a stored route stays";
+    EXPECT_EQ(as_ann(request({copy, 0, " TRUE"})), denied);
+    EXPECT_EQ(as_ann(request({topic, 1, "b"})), ErrorCode::none) << "it is deleted";
+
+    ask(acl("User:ann", rights::Operation::write));
+    EXPECT_EQ(as_ann(request({topic, 0, " a "})), ErrorCode::none) << "checked as it is stored";
+    EXPECT_EQ(as_ann(request({copy, 0, "true"})), ErrorCode::group_authorization_failed);
+    allow_on_group(rights::Operation::read);
+    EXPECT_EQ(as_ann(request({copy, 0, "true"})), ErrorCode::none);
+    EXPECT_EQ(as_ann(request({topic, 0, "b"})), denied);
+}
+
 TEST_F(ForwardedRights, TheBrokersSettingsApply) {
     authorizer.emplace().super_users = {"User:ann"};
     start();
