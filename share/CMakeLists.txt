@@ -1,6 +1,6 @@
 moldau_library(share
     SOURCES
-        types.cc partition/acquire.cc partition/in_flight.cc partition/share_partition.cc
+        types.cc leader/sessions.cc partition/acquire.cc partition/in_flight.cc partition/share_partition.cc
     DEPS base config kafka)
 
 moldau_library(share_state
@@ -17,7 +17,7 @@ moldau_test(share_state_test
 
 moldau_library(share_leader
     SOURCES
-        leader/batch_reader.cc leader/dead_letters.cc leader/leaders.cc leader/served_partition.cc leader/sessions.cc
+        leader/batch_reader.cc leader/dead_letters.cc leader/leaders.cc leader/served_partition.cc
     DEPS share io records storage replication absl::flat_hash_map spdlog::spdlog)
 
 moldau_test(share_partition_test
@@ -27,7 +27,8 @@ moldau_test(share_partition_test
     DEPS share_leader store)
 
 # Shared by the simulation and the mutants. Not linked to the cores, as the mutants have their own copy.
-add_library(share_sim_parts OBJECT sim/consumers.cc sim/ghost.cc sim/leader.cc sim/simulation.cc sim/state_store.cc)
+add_library(share_sim_parts OBJECT
+    sim/consumers.cc sim/ghost.cc sim/leader.cc sim/simulation.cc sim/state_store.cc sim/turns.cc)
 moldau_use_headers(share_sim_parts moldau_headers)
 moldau_together(share_sim_parts)
 target_link_libraries(share_sim_parts PUBLIC moldau_options moldau_sim moldau_config moldau_kafka)
@@ -38,7 +39,8 @@ moldau_run(share_sim sim ${MOLDAU_SEEDS})
 
 # A copy of the cores with faults that can be switched on; see mutants/mutants.txt.
 moldau_plant_faults(mutated ${CMAKE_CURRENT_SOURCE_DIR} share
-    partition/acquire.cc partition/in_flight.cc partition/share_partition.cc state/batches.cc state/table.cc)
+    leader/sessions.cc partition/acquire.cc partition/in_flight.cc partition/share_partition.cc
+    state/batches.cc state/table.cc)
 moldau_test(share_mutants_test
     SOURCES mutants/mutants_test.cc types.cc ${mutated}
     DEPS share_sim_parts sim_tests

@@ -126,22 +126,17 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
         begin_round();
     }
 
-    /// The first partition rotates with the session's epoch, so that none starves.
     void collect() {
-        for (const auto& id : session_.partitions)
-            items_.push_back({id, &call_->services.partitions.home(id),
-                              share_partition_error(*call_, kShareFetchRights, id)});
+        auto& partitions = call_->services.partitions;
+        const auto shard_of = [&](const auto& id) { return partitions.home(id).index(); };
+        for (const auto& id : share::fetch_order(session_, shard_of))
+            items_.push_back(
+                {id, &partitions.home(id), share_partition_error(*call_, kShareFetchRights, id)});
         for (const Item& item : items_)
             if (item.error.code == ErrorCode::none &&
                 std::ranges::binary_search(session_.added, item.id))
                 leaders_.added_to_session({session_.key.group, item.id});
         if (items_.empty()) return;
-        std::ranges::rotate(items_,
-                            items_.begin() + request_.share_session_epoch % std::ssize(items_));
-        const size_t first = items_.front().shard->index();
-        std::ranges::stable_sort(items_, {}, [first](const Item& item) {
-            return std::pair(item.shard->index() < first, item.shard->index());
-        });
         // Behind one address, a new session is what takes the client to the right broker.
         if (call_->services.settings.single_endpoint && std::ranges::all_of(items_, has_moved))
             leaders_.update_session(home_, {session_.key, share::kFinalSessionEpoch},
@@ -229,7 +224,15 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
         if (--parts_left_ > 0) return;
         waiter_.reset();
         if (abandoned()) release_acquired();
+        pass_turn_on();
         respond();
+    }
+
+    void pass_turn_on() const {
+        const auto served =
+            std::ranges::find_if(items_, [](const Item& item) { return item.fetched.bytes > 0; });
+        if (served != items_.end())
+            share::end_turn(session_, static_cast<size_t>(served - items_.begin()));
     }
 
     /// The end of the session may have released the member's records before these were acquired.

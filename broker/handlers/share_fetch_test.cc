@@ -23,7 +23,7 @@ class ShareFetchTest : public testing::Test {
     void set_share_version(int16_t level) {
         broker.commit({metadata::feature_record(std::string(metadata::kShareVersion), level)});
     }
-    void produce_record() {
+    void produce_record(int32_t partition = 0) {
         kafka::BatchBuilder builder;
         builder.add(1000, "k", "value");
         const auto batch = std::move(builder).build();
@@ -32,7 +32,7 @@ class ShareFetchTest : public testing::Test {
         request.timeout_ms = 1000;
         auto& topic = request.topic_data.emplace_back();
         topic.topic_id = TestBroker::orders;
-        topic.partition_data.push_back({.index = 0, .records = kafka::Records(batch)});
+        topic.partition_data.push_back({.index = partition, .records = kafka::Records(batch)});
         broker.send(produce, request);
     }
     static kafka::ShareFetchRequest request(const std::string& member, int32_t epoch,
@@ -119,6 +119,29 @@ TEST_F(ShareFetchTest, AcquiresWhileItsAcknowledgementsAreWritten) {
     broker.share_state.held_writes.at(0)({coordinator_not_available, {}});
     EXPECT_EQ(row(1).acknowledge_error_code, coordinator_not_available);
     EXPECT_EQ(row(1).acquired_records.at(0).first_offset, 1);
+}
+
+TEST_F(ShareFetchTest, PartitionsTakeTurnsAlthoughEachFetchIsAcknowledged) {
+    metadata::Partition second;
+    second.index = 1;
+    second.leader = base::BrokerId{1};
+    second.replicas = second.isr = {second.leader};
+    broker.commit({metadata::partition_record(TestBroker::orders, second)});
+    for (int i = 0; i < 8; ++i) produce_record(i % 2);
+    auto fetch = request("a", 0);
+    fetch.topics.at(0).partitions.push_back({1, {}});
+    fetch.max_records = 0;  // only loads them
+    start(fetch);
+    fetch.max_records = 1;
+    std::vector<int32_t> served;
+    for (int32_t epoch = 1; epoch < 8; epoch += 2) {
+        fetch.share_session_epoch = epoch;
+        start(fetch);
+        served.push_back(row(responses.size() - 1).partition_index);
+        acknowledge(epoch + 1, {});
+    }
+    EXPECT_EQ(served, (std::vector{0, 1, 0, 1}));
+    (*broker.services().partitions.find({TestBroker::orders, 1}))->abandon();
 }
 
 TEST_F(ShareFetchTest, WaitsForMinBytesWithoutLockingRecords) {

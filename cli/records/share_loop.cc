@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
+#include <iterator>
 #include <utility>
 
 #include "cli/records/share_sessions.h"
@@ -91,8 +93,11 @@ base::Status ShareLoop::poll_leaders() {
     const auto& assignment = member_.assignment();
     const auto leaders = static_cast<int32_t>(assignment.size());
     base::Status first_error;
-    for (const auto& [leader, partitions] : assignment) {
-        if (records_wanted() == 0) break;
+    // Member ids are random, so that runs with a small --count don't all begin at one leader.
+    const size_t first = std::hash<std::string>()(member_.id());
+    for (size_t i = 0; i < assignment.size() && records_wanted() > 0; ++i) {
+        const auto& [leader, partitions] =
+            *std::next(assignment.begin(), static_cast<ptrdiff_t>((first + i) % assignment.size()));
         begin_step();
         base::Status fetched = read(leader, partitions, busy ? 1 : round_wait_ms / leaders);
         if (fetched.ok()) continue;

@@ -9,9 +9,37 @@ namespace share {
 using kafka::Error;
 using kafka::ErrorCode;
 
+namespace {
+
+/// Spreads the first turns of sessions, as a worker may fetch only once in each. A plain counter
+/// would keep in step with workers that alternate, so this is Fibonacci hashing.
+size_t first_turn(uint64_t session_number) { return (session_number * 0x9e3779b97f4a7c15) >> 32; }
+
+}  // namespace
+
+std::vector<base::TopicPartition> fetch_order(
+    const SessionView& session, absl::FunctionRef<size_t(const base::TopicPartition&)> shard_of) {
+    std::vector<std::pair<size_t, base::TopicPartition>> by_shard;
+    for (const auto& id : session.partitions) by_shard.emplace_back(shard_of(id), id);
+    std::ranges::sort(by_shard);
+    std::vector<base::TopicPartition> order;
+    for (size_t i = 0; i < by_shard.size(); ++i)
+        order.push_back(by_shard[(session.turn + i) % by_shard.size()].second);
+    return order;
+}
+
+void end_turn(const SessionView& session, size_t position) {
+    *session.next_turn = (session.turn + position + 1) % session.partitions.size();
+}
+
 SessionView Sessions::view_of(const Map::value_type& entry) {
     const Session& session = entry.second;
-    return {entry.first, {session.partitions.begin(), session.partitions.end()}, {}, session.ended};
+    return {.key = entry.first,
+            .partitions = {session.partitions.begin(), session.partitions.end()},
+            .added = {},
+            .ended = session.ended,
+            .turn = session.turn->load(),
+            .next_turn = session.turn};
 }
 
 /// The member's session on that connection, or else on another.
@@ -26,7 +54,11 @@ Sessions::Map::iterator Sessions::find(const SessionKey& key) {
 kafka::Outcome<Sessions::Map::iterator> Sessions::open(const SessionKey& key) {
     const auto old = options_.per_connection ? sessions_.find(key) : find(key);
     if (old != sessions_.end()) end(old);
-    if (broker_total_.fetch_add(1) < options_.max_sessions) return sessions_.try_emplace(key).first;
+    if (broker_total_.fetch_add(1) < options_.max_sessions) {
+        const auto session = sessions_.try_emplace(key).first;
+        *session->second.turn = first_turn(opened_++);
+        return session;
+    }
     --broker_total_;
     return Error{ErrorCode::share_session_limit_reached,
                  "The broker has " + std::to_string(options_.max_sessions) +

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "base/ids.h"
 #include "base/time.h"
 #include "kafka/errors.h"
@@ -43,7 +44,19 @@ struct SessionView {
     std::vector<base::TopicPartition> added;  // by this request
     /// Set once the session has ended, so that a waiting fetch acquires nothing for it.
     std::shared_ptr<const std::atomic<bool>> ended;
+    /// The position at which fetch_order() begins, modulo the number of partitions.
+    size_t turn = 0;
+    std::shared_ptr<std::atomic<size_t>> next_turn = {};  // the session's own
 };
+
+/// The order in which a fetch visits the session's partitions. They take turns at being first, and
+/// those of one shard follow each other.
+std::vector<base::TopicPartition> fetch_order(
+    const SessionView&, absl::FunctionRef<size_t(const base::TopicPartition&)> shard_of);
+/// The session's next fetch begins behind this position of fetch_order(), the first that had
+/// records. Only that passes the turn on, so no pattern of requests starves a partition. From any
+/// thread.
+void end_turn(const SessionView&, size_t position);
 
 /// The share sessions (KIP-932) that live on one shard. A session belongs to the connection that
 /// opened it, but any connection may use it.
@@ -79,6 +92,7 @@ class Sessions {
         std::set<base::TopicPartition> partitions;
         base::InstantMs idle_at = 0;
         std::shared_ptr<std::atomic<bool>> ended = std::make_shared<std::atomic<bool>>(false);
+        std::shared_ptr<std::atomic<size_t>> turn = std::make_shared<std::atomic<size_t>>(0);
     };
     using Map = std::map<SessionKey, Session>;
 
@@ -92,6 +106,7 @@ class Sessions {
     const Options options_;
     std::atomic<size_t>& broker_total_;
     Map sessions_;
+    uint64_t opened_ = 0;
 };
 
 }  // namespace share

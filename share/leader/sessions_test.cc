@@ -64,6 +64,34 @@ TEST_F(ShareSessions, BehindOneAddressEachConnectionKeepsItsOwn) {
     EXPECT_THAT(view.partitions, testing::ElementsAre(partition(1)));
 }
 
+TEST_F(ShareSessions, AFetchBeginsBehindThePartitionThatWasServedFirst) {
+    using testing::ElementsAre;
+    const auto order = [this] {
+        std::vector<int32_t> indexes;
+        for (const auto& id :
+             fetch_order(view, [](const auto& p) { return static_cast<size_t>(p.index % 2); }))
+            indexes.push_back(id.index);
+        return indexes;
+    };
+    update({ann, 0, {partition(0), partition(1), partition(2), partition(3)}});
+    EXPECT_THAT(order(), ElementsAre(0, 2, 1, 3)) << "by shard";
+    update({ann, 1});
+    EXPECT_THAT(order(), ElementsAre(0, 2, 1, 3)) << "an acknowledgement takes no turn";
+    end_turn(view, 2);
+    update({ann, 2});
+    EXPECT_THAT(order(), ElementsAre(3, 0, 2, 1));
+}
+
+TEST_F(ShareSessions, WorkersThatFetchOncePerSessionBeginEverywhere) {
+    std::set<size_t> first_of_ann;
+    for (int i = 0; i < 20; ++i) {
+        update({bob, 0});
+        update({ann, 0});
+        first_of_ann.insert(view.turn % 4);
+    }
+    EXPECT_EQ(first_of_ann.size(), 4);
+}
+
 TEST_F(ShareSessions, TheirPartitionsAreBounded) {
     SessionRequest request{ann, 0};
     while (request.added.size() <= Sessions::max_partitions)

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "share/sim/turns.h"
+
 namespace share::sim {
 
 namespace {
@@ -119,7 +121,7 @@ std::optional<std::string> Simulation::run() {
         run_until(world_.now() + 500);
     }
     store_.fail_over();
-    return ghost_.violation();
+    return ghost_.violation() ? ghost_.violation() : simulate_turns(world_);
 }
 
 }  // namespace share::sim

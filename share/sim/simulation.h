@@ -14,7 +14,7 @@ namespace share::sim {
 /// renew, stall and die; a network that drops, repeats and delays messages; failing writes; leaders
 /// and coordinators that are replaced; a moving log start offset; resets of the offsets, and
 /// changes of the settings. Ghost checks the invariants. Once the faults stop, every record must be
-/// finished.
+/// finished. simulate_turns() follows, for sessions with many partitions.
 class Simulation {
   public:
     struct Totals {
