@@ -196,6 +196,17 @@ std::string partitions_text(const TopicPartitions& partitions) {
     return out;
 }
 
+std::vector<std::string> blocked_queues_text(const std::vector<BlockedQueue>& queues) {
+    std::map<std::pair<std::string, std::string>, TopicPartitions> by_group_and_cause;
+    for (const BlockedQueue& queue : queues)
+        by_group_and_cause[{queue.group, queue.cause}].emplace_back(queue.topic, queue.partition);
+    std::vector<std::string> lines;
+    for (const auto& [key, partitions] : by_group_and_cause)
+        lines.push_back("share group " + key.first + " is blocked in " +
+                        partitions_text(partitions) + ": " + key.second);
+    return lines;
+}
+
 DescribeShareGroupOffsetsRequest share_offsets_request(const std::vector<std::string>& groups) {
     DescribeShareGroupOffsetsRequest out;
     for (const std::string& group : groups)
@@ -209,6 +220,7 @@ ShareOffsets share_offsets(const DescribeShareGroupOffsetsResponse::Group& group
         for (const auto& partition : topic.partitions) {
             ShareOffset& offset = out[{topic.topic_name, partition.partition_index}];
             offset.error_code = partition.error_code;
+            offset.blocked_by = partition.blocked_by;
             if (partition.error_code != ErrorCode::none || partition.start_offset < 0) continue;
             offset.start = partition.start_offset;
             if (partition.lag >= 0) offset.lag = partition.lag;

@@ -9,6 +9,7 @@
 
 #include "base/ids.h"
 #include "kafka/consumer_protocol.h"
+#include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/consumer_group_describe.h"
 #include "kafka/messages/describe_groups.h"
 #include "kafka/messages/describe_share_group_offsets.h"
@@ -66,11 +67,15 @@ std::vector<GroupType> group_types_to_try(bool consumer_groups, bool share_group
 /// "orders-0, orders-3", or "orders-0, …, orders-7 and 12 more".
 std::string partitions_text(const TopicPartitions&);
 
+/// One line for each group and cause, as "share group workers is blocked in jobs-0, jobs-1: …".
+std::vector<std::string> blocked_queues_text(const std::vector<BlockedQueue>&);
+
 /// A share group's progress in one partition.
 struct ShareOffset {
     std::optional<base::Offset> start;  // none until the group has stored one
     std::optional<int64_t> lag;         // records from `start` on whose delivery is not complete
     ErrorCode error_code = ErrorCode::none;
+    std::string blocked_by = {};  // empty: nothing
 };
 using ShareOffsets = std::map<std::pair<std::string, base::PartitionIndex>, ShareOffset>;
 

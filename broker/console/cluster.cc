@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "broker/monitor/cluster_json.h"
 #include "io/host.h"
+#include "kafka/group_description.h"
 #include "kafka/messages/list_partition_reassignments.h"
 #include "metadata/broker_flags.h"
 #include "metadata/partition_state.h"
@@ -196,6 +197,8 @@ void add_node_problems(const base::Result<NodeProblems>& nodes, Problems& out) {
     for (const auto& one : nodes->degradations)
         out.warn(fmt::format("Node {} is degraded: {}.", one.node_id, one.message), one.advice(),
                  "");
+    for (const std::string& queue : kafka::blocked_queues_text(nodes->blocked_queues))
+        out.warn(capitalize(queue) + ".", kafka::BlockedQueue::advice, "");
     for (const std::string& clock : nodes->clocks)
         out.warn(capitalize(clock) + ".",
                  "Synchronize the clocks. Until then, nothing expires ahead of the cluster's time.",
@@ -209,7 +212,7 @@ base::Result<NodeProblems> read_node_problems(
     if (response.error_code != kafka::ErrorCode::none)
         return base::unavailable(error_text(response.error_code, response.error_message));
     return NodeProblems{response.overview.clock_problems, response.overview.config_warnings,
-                        response.overview.degradations};
+                        response.overview.degradations, response.overview.blocked_queues};
 }
 
 Json problems(const Image& image, const Totals& totals, const ControllerContact& contact,

@@ -7,6 +7,7 @@
 #include "base/status.h"
 #include "broker/console/json.h"
 #include "broker/console/session.h"
+#include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/degradation.h"
 #include "metadata/image.h"
 
@@ -27,6 +28,7 @@ struct NodeProblems {
     std::vector<std::string> clocks;
     std::vector<std::string> configs;
     std::vector<kafka::Degradation> degradations;
+    std::vector<kafka::BlockedQueue> blocked_queues;
 };
 
 /// Requests them from the active controller.

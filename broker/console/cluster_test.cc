@@ -47,6 +47,14 @@ TEST_F(ConsoleClusterTest, ADegradedNodeIsAProblem) {
     EXPECT_EQ(json["brokers"][1]["degraded"], true);
 }
 
+TEST_F(ConsoleClusterTest, ABlockedQueueIsAProblem) {
+    NodeProblems nodes;
+    nodes.blocked_queues = {{"workers", "jobs", 0, "why"}};
+    const auto json = Json::parse(overview(*cluster.image, {}, {.controller = 0}, nodes).body);
+    ASSERT_EQ(json["problems"].size(), 1U);
+    EXPECT_EQ(json["problems"][0]["what"], "Share group workers is blocked in jobs-0: why.");
+}
+
 TEST_F(ConsoleClusterTest, AHealthyClusterHasNoProblems) {
     const auto json = get_overview();
     EXPECT_EQ(json["problems"], Json::array());

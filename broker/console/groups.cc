@@ -121,6 +121,7 @@ base::Result<GroupState> with_start_offsets(
         auto& partition = group.partitions[tp];
         partition.committed = offset.start;
         partition.share_lag = offset.lag;
+        partition.blocked_by = offset.blocked_by;
         partition.error = status_of_code(offset.error_code);
     }
     return group;
@@ -194,6 +195,7 @@ Json group_partition_json(const NamedPartition& tp, const GroupState::Partition&
             {"lag", or_null(lag)},
             {"member", partition.member},
             {"member_count", partition.member_count},
+            {"blocked_by", partition.blocked_by.empty() ? Json() : Json(partition.blocked_by)},
             {"error", error.ok() ? Json() : Json(base::message(error))}};
 }
 

@@ -18,6 +18,7 @@ struct GroupState {
         base::Status error;                     // why a share group's start offset is unknown
         std::string member;                     // empty: not assigned, or shared
         size_t member_count = 0;
+        std::string blocked_by = {};  // of a share group; empty: nothing
     };
     kafka::GroupDescription description;
     /// Those that are assigned, and those of topics in which the group has an offset.

@@ -100,7 +100,7 @@ class ShareOffsetsQuery : public std::enable_shared_from_this<ShareOffsetsQuery>
             if (call_->version >= 1 && summary.state.start_offset != share::kNoStartOffset &&
                 summary.state.delivery_complete_count >= 0)
                 wanted[partition];
-        find_end_offsets(call_, std::move(wanted),
+        find_end_offsets(call_, out_.group_id, std::move(wanted),
                          [self = shared_from_this()](const EndOffsets& ends) {
                              for (auto& topic : self->out_.topics)
                                  for (auto& row : topic.partitions)
@@ -119,7 +119,8 @@ class ShareOffsetsQuery : public std::enable_shared_from_this<ShareOffsetsQuery>
         const auto end = ends.find(partition);
         if (end == ends.end()) return;
         row.error_code = end->second.error;
-        if (row.error_code == ErrorCode::none)
+        row.blocked_by = end->second.blocked_by;
+        if (row.error_code == ErrorCode::none && state.start_offset <= end->second.offset)
             row.lag = std::max<int64_t>(
                 0, end->second.offset - state.start_offset - state.delivery_complete_count);
     }

@@ -95,7 +95,7 @@ std::map<base::BrokerId, kafka::ListOffsetsRequest> end_offset_requests(
 
 }  // namespace
 
-void find_end_offsets(const CallPtr& call, EndOffsets wanted,
+void find_end_offsets(const CallPtr& call, const std::string& share_group, EndOffsets wanted,
                       base::Function<void(const EndOffsets&)> done) {
     const auto image = call->local.newest;
     auto requests = end_offset_requests(*image, wanted);
@@ -106,11 +106,14 @@ void find_end_offsets(const CallPtr& call, EndOffsets wanted,
         for (const auto& listed : response.topics)
             if (const auto topic = image->topic(listed.name))
                 for (const auto& p : listed.partitions)
-                    (*offsets)[{topic->id, p.partition_index}] = {p.error_code, p.offset};
+                    (*offsets)[{topic->id, p.partition_index}] = {p.error_code, p.offset,
+                                                                  p.blocked_by};
         one_done();
     };
-    for (auto& [leader, request] : requests)
+    for (auto& [leader, request] : requests) {
+        request.share_group = share_group;
         std::make_shared<EndOffsetQuery>(call, add)->send(leader, std::move(request));
+    }
 }
 
 }  // namespace broker::handlers

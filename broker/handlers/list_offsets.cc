@@ -3,6 +3,7 @@
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/scatter.h"
 #include "broker/requests/resolve.h"
+#include "share/leader/leaders.h"
 
 namespace broker::handlers {
 
@@ -82,6 +83,30 @@ OffsetFound look_up(const replication::Partition& partition,
     }
 }
 
+/// Says what blocks the request's share group in a partition, on that partition's shard.
+class BlockedQueueLookup {
+  public:
+    BlockedQueueLookup(const Call& call, const std::string& group)
+        : leaders_(call.services.share_leaders) {
+        constexpr auto to_describe =
+            kafka::right(kafka::ApiKey::describe_share_group_offsets, rights::Operation::describe,
+                         rights::ResourceType::group);
+        if (!group.empty() && is_authorized(call, to_describe, group))
+            group_ = std::make_shared<const std::string>(group);
+    }
+
+    OffsetFound add_cause(OffsetFound found, const base::TopicPartition& partition) const {
+        if (!group_) return found;
+        if (auto blocked = leaders_->blocked({*group_, partition}))
+            found.blocked_by = std::move(blocked->cause);
+        return found;
+    }
+
+  private:
+    share::Leaders* leaders_;
+    std::shared_ptr<const std::string> group_;  // shared, as each partition gets a copy
+};
+
 }  // namespace
 
 void list_offsets(CallPtr call, ListOffsetsRequest request, Reply<ListOffsetsResponse> reply) {
@@ -95,12 +120,14 @@ void list_offsets(CallPtr call, ListOffsetsRequest request, Reply<ListOffsetsRes
     };
     scatter<OffsetFound>(
         call, to_describe, request.topics, place,
-        [committed = request.isolation_level != 0](replication::Partition& partition,
-                                                   const auto& asked, const auto& found) {
+        [committed = request.isolation_level != 0,
+         queue = BlockedQueueLookup(*call, request.share_group)](
+            replication::Partition& partition, const auto& asked, const auto& found) {
             const bool by_end = asked.timestamp >= latest || asked.timestamp == max_timestamp;
             if (!by_end) return found(look_up(partition, asked, committed, true));
-            partition.settle([&partition, asked, committed, found](bool settled) {
-                found(look_up(partition, asked, committed, settled));
+            partition.settle([&partition, asked, committed, queue, found](bool settled) {
+                const auto offset = look_up(partition, asked, committed, settled);
+                found(queue.add_cause(offset, partition.id()));
             });
         },
         [](const kafka::Error& error) { return no_offset(error.code); },

@@ -17,10 +17,10 @@ constexpr int kMaxUncomparedReports = 125;
 }  // namespace
 
 NodeReporter::NodeReporter(io::Shard& home, ControllerLink& link, const Settings& settings,
-                           const base::Uuid& disk, Degradations degradations)
+                           const base::Uuid& disk, FillHealth fill_health)
     : home_(home),
       link_(link),
-      degradations_(std::move(degradations)),
+      fill_health_(std::move(fill_health)),
       request_{.node_id = settings.id.value, .disk = disk, .is_broker = settings.cluster.broker} {
     for (const auto& [name, value] : config::shared_entries(settings.static_configs))
         request_.options.push_back({name, value});
@@ -34,7 +34,7 @@ void NodeReporter::stop() {
 
 void NodeReporter::send() {
     request_.wall_clock_ms = io::wall_clock();
-    request_.degradations = degradations_();
+    fill_health_(request_);
     link_.ask(request_, kNodeReportInterval, home_,
               [this](const Response& response) { receive(response); });
 }

@@ -1,6 +1,5 @@
 #pragma once
 #include <memory>
-#include <vector>
 
 #include "base/function.h"
 #include "broker/membership/controller_link.h"
@@ -13,10 +12,11 @@ namespace broker {
 /// the cluster's time to io::trusted_clock. Lives on the home shard, until the link has stopped.
 class NodeReporter {
   public:
-    using Degradations = base::Function<std::vector<kafka::Degradation>()>;
+    /// Sets the degradations and the blocked queues of a report.
+    using FillHealth = base::Function<void(kafka::ReportNodeRequest&)>;
 
     NodeReporter(io::Shard& home, ControllerLink&, const Settings&, const base::Uuid& disk,
-                 Degradations);
+                 FillHealth);
 
     /// Whether a controller has the report and has compared the clock, as far as it can.
     bool has_reported() const { return has_reported_; }
@@ -30,7 +30,7 @@ class NodeReporter {
 
     io::Shard& home_;
     ControllerLink& link_;
-    Degradations degradations_;
+    FillHealth fill_health_;
     kafka::ReportNodeRequest request_;
     std::unique_ptr<io::Timer> timer_;
     int uncompared_reports_ = 0;

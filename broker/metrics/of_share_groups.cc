@@ -23,6 +23,15 @@ void add_share_lags(const Scrape& s, Samples& to) {
                 to.add(lag, {key.group, topic->name, std::to_string(key.partition.index)});
 }
 
+void add_blocked_partitions(const Scrape& s, Samples& to) {
+    std::map<std::pair<std::string, std::string>, int64_t> counts;
+    for (const auto& shard : s.shards)
+        for (const auto& [key, count] : shard->shares.blocked)
+            counts[{key.first, std::string(kafka::name(key.second))}] += count;
+    to.add(0, {"", ""});
+    for (const auto& [key, count] : counts) to.add(count, {key.first, key.second});
+}
+
 void add_share_sessions(const Scrape& s, Samples& to) {
     size_t sessions = 0;
     for (const auto& shard : s.shards) sessions += shard->shares.sessions;
@@ -64,6 +73,13 @@ Section of_share_groups() {
              "from the group's first fetch until the group has had no lag and no fetch for five "
              "minutes; at most 20,000 per shard.",
              add_share_lags},
+            {"moldau_share_blocked_partitions",
+             Kind::gauge,
+             "partitions",
+             {"sharegroup", "error"},
+             "Partitions whose dead letters have failed for five seconds or more, by the error of "
+             "the last attempt; at most 100 per shard.",
+             add_blocked_partitions},
             {"moldau_share_sessions",
              Kind::gauge,
              "sessions",

@@ -278,7 +278,7 @@ void Node::Parts::open_produce_forwarding() {
 void Node::Parts::open_share_leaders() {
     const auto max_sessions =
         config::ConfigView(settings.static_configs).broker_int("group.share.max.share.sessions");
-    share_environment = std::make_unique<rpc::ShareEnvironment>(*services, locals);
+    share_environment = std::make_unique<rpc::ShareEnvironment>(*services, locals, home());
     share_leaders = std::make_unique<share::Leaders>(
         share::ServedPartition::Dependencies{*shards, *partitions, *services->share_state,
                                              *share_environment},

@@ -121,10 +121,11 @@ std::vector<kafka::Degradation> Node::Parts::degradations() const {
 base::Status Node::Parts::join() {
     io::run_on(home(), [this] {
         node_reporter = std::make_unique<NodeReporter>(
-            home(), *link, settings, member->service().self().incarnation, [this] {
-                auto found = degradations();
-                monitor->set_degradations(found);
-                return found;
+            home(), *link, settings, member->service().self().incarnation,
+            [this](kafka::ReportNodeRequest& report) {
+                report.degradations = degradations();
+                monitor->set_degradations(report.degradations);
+                if (share_environment) report.blocked_queues = share_environment->blocked_queues();
             });
     });
     if (!settings.cluster.broker) return base::ok();

@@ -5,6 +5,7 @@
 
 #include "broker/handlers/controlled.h"
 #include "broker/rpc/broker_produce.h"
+#include "kafka/printable.h"
 #include "metadata/features.h"
 
 namespace broker::rpc {
@@ -35,10 +36,13 @@ std::optional<kafka::Error> dead_letter_topic_error(const config::ConfigView& co
 }  // namespace
 
 ShareEnvironment::ShareEnvironment(Services& services,
-                                   const std::vector<std::unique_ptr<Local>>& locals)
+                                   const std::vector<std::unique_ptr<Local>>& locals,
+                                   io::Shard& home)
     : services_(services),
       locals_(locals),
-      settings_(locals.size(), {services.settings.id, services.settings.static_configs}) {}
+      settings_(locals.size(), {services.settings.id, services.settings.static_configs}),
+      home_(home),
+      blocked_(locals.size()) {}
 
 config::ConfigView ShareEnvironment::configs_of(const Local& local) const {
     return {*local.image, services_.settings.id, services_.settings.static_configs};
@@ -62,6 +66,27 @@ void ShareEnvironment::write_dead_letters(io::Shard& shard, share::DeadLetterReq
         if (exists) build(local, std::move(request), std::move(done));
         else create_topic(local, std::move(request), std::move(done));
     });
+}
+
+void ShareEnvironment::report_blocked(const io::Shard& shard,
+                                      const std::vector<share::BlockedPartition>& partitions) {
+    std::vector<kafka::BlockedQueue> queues;
+    for (const auto& [key, error, cause] : partitions)
+        if (const auto topic = locals_[shard.index()]->image->topic(key.partition.topic))
+            queues.push_back(
+                {kafka::printable(key.group), topic->name, key.partition.index, cause});
+    home_.post([this, index = shard.index(), queues = std::move(queues)]() mutable {
+        blocked_[index] = std::move(queues);
+    });
+}
+
+std::vector<kafka::BlockedQueue> ShareEnvironment::blocked_queues() const {
+    constexpr size_t max_queues = 100;
+    std::vector<kafka::BlockedQueue> all;
+    for (const auto& of_shard : blocked_)
+        for (const auto& queue : of_shard)
+            if (all.size() < max_queues) all.push_back(queue);
+    return all;
 }
 
 void ShareEnvironment::create_topic(Local& local, share::DeadLetterRequest request, Done done) {

@@ -5,21 +5,26 @@
 #include <vector>
 
 #include "broker/services.h"
+#include "kafka/messages/blocked_queue.h"
 #include "metadata/group_settings.h"
 #include "share/leader/dead_letters.h"
 #include "share/leader/environment.h"
 
 namespace broker::rpc {
 
-/// Gives share partitions their groups' settings, and writes their dead letters (KIP-1191). Must
-/// outlive the shards' threads.
+/// Gives share partitions their groups' settings, writes their dead letters (KIP-1191), and
+/// collects the blocked ones on `home`. Must outlive the threads of the shards and of `home`.
 class ShareEnvironment final : public share::Environment {
   public:
-    ShareEnvironment(Services&, const std::vector<std::unique_ptr<Local>>&);
+    ShareEnvironment(Services&, const std::vector<std::unique_ptr<Local>>&, io::Shard& home);
 
     config::ShareGroupSettings settings(const io::Shard&, const std::string& group) override;
     void write_dead_letters(io::Shard&, share::DeadLetterRequest,
                             base::Function<void(kafka::Outcome<base::Offset>)> done) override;
+    void report_blocked(const io::Shard&, const std::vector<share::BlockedPartition>&) override;
+
+    /// Of all shards, at most 100. On the home shard.
+    std::vector<kafka::BlockedQueue> blocked_queues() const;
 
   private:
     using Done = base::Function<void(kafka::Outcome<base::Offset>)>;
@@ -33,6 +38,8 @@ class ShareEnvironment final : public share::Environment {
     Services& services_;
     const std::vector<std::unique_ptr<Local>>& locals_;
     std::vector<metadata::GroupSettings> settings_;  // by shard
+    io::Shard& home_;
+    std::vector<std::vector<kafka::BlockedQueue>> blocked_;  // by shard; used on `home_`
 };
 
 }  // namespace broker::rpc

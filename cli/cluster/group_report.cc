@@ -92,6 +92,17 @@ void print_group_members(const kafka::GroupDescription& group) {
     table.print();
 }
 
+void print_blocked_partitions(const kafka::GroupDescription& group, const GroupLag& lag) {
+    std::vector<kafka::BlockedQueue> blocked;
+    for (const auto& [partition, row] : lag.partitions)
+        if (!row.blocked_by.empty())
+            blocked.push_back({group.group_id, partition.first, partition.second, row.blocked_by});
+    if (blocked.empty()) return;
+    for (const std::string& line : kafka::blocked_queues_text(blocked))
+        std::printf("\n%s", displayable(line).c_str());
+    std::printf("\n%s\n", kafka::BlockedQueue::advice);
+}
+
 }  // namespace
 
 void add_lag_fields(Json& to, const GroupLag* lag) {
@@ -121,7 +132,10 @@ Json group_json(const kafka::GroupDescription& group, const GroupLag& lag) {
                  {"end", value_or_null(end_offset_of(row))},
                  {"lag", value_or_null(row.lag)},
                  {"member", owned ? Json(members.back()) : Json()}};
-        if (group.type == kafka::GroupType::share) one["members"] = members;
+        if (group.type == kafka::GroupType::share) {
+            one["members"] = members;
+            one["blocked_by"] = row.blocked_by.empty() ? Json() : Json(row.blocked_by);
+        }
         if (!row.error.empty()) one["error"] = row.error;
         out["partitions"].push_back(std::move(one));
     }
@@ -135,6 +149,7 @@ void print_group(const kafka::GroupDescription& group, const GroupLag& lag) {
         std::printf("\n");
         print_group_members(group);
     }
+    print_blocked_partitions(group, lag);
     PartitionErrors missed;
     for (const auto& [partition, row] : lag.partitions)
         if (row.committed && row.range && *row.committed < row.range->start)

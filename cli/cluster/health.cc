@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "base/contains.h"
 #include "cli/terminal/output.h"
+#include "kafka/group_description.h"
 
 namespace cli {
 namespace {
@@ -126,6 +127,18 @@ std::string how_to_get_leaders(const Health& health) {
            "partition elect TOPIC --unclean";
 }
 
+std::string blocked_queues_problem(const std::vector<kafka::BlockedQueue>& queues) {
+    return displayable(abridged(kafka::blocked_queues_text(queues), max_listed));
+}
+
+Json blocked_queues_json(const std::vector<kafka::BlockedQueue>& queues) {
+    auto out = Json::array();
+    for (const auto& [group, topic, partition, cause] : queues)
+        out.push_back(
+            {{"group", group}, {"topic", topic}, {"partition", partition}, {"cause", cause}});
+    return out;
+}
+
 const char* name(State state) {
     switch (state) {
         case State::healthy:
@@ -218,6 +231,7 @@ std::vector<std::string> Health::problems() const {
         out.push_back(
             one_or_more(under_replicated, " has a replica that is", " have replicas that are") +
             " not in sync");
+    if (!blocked_queues.empty()) out.push_back(blocked_queues_problem(blocked_queues));
     return out;
 }
 
@@ -253,6 +267,7 @@ std::vector<std::string> Health::what_to_do() const {
                       named("broker", "brokers", {lagging.begin(), lagging.end()}, "", "") +
                       " are behind. If that lasts, their leaders' logs have the cause, such as a "
                       "broken link.");
+    if (!blocked_queues.empty()) out.emplace_back(kafka::BlockedQueue::advice);
     if (!unheard.empty()) out.emplace_back("To see more: moldau controller status");
     if (!missing().empty()) out.emplace_back("To see more: moldau broker list");
     if (degraded.empty()) return out;
@@ -329,6 +344,7 @@ nlohmann::ordered_json Health::json() const {
             {"epoch", epoch ? Json(*epoch) : Json()},
             {"unheard_controllers", unheard},
             {"degraded_nodes", degraded_nodes},
+            {"blocked_queues", blocked_queues_json(blocked_queues)},
             {"topics", topics},
             {"partitions", partitions},
             {"offline", offline},

@@ -9,6 +9,7 @@
 #include "cli/cluster/balance.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/survey.h"
+#include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/degradation.h"
 #include "kafka/messages/metadata.h"
 
@@ -42,6 +43,7 @@ struct Health {
     std::set<std::string> certificate_warnings;                // "broker 0, listener SSL: …"
     std::vector<std::string> config_warnings, clock_problems;  // in the controller's words
     std::vector<kafka::Degradation> degradations;
+    std::vector<kafka::BlockedQueue> blocked_queues;
     std::string unread;  // why it could not be asked for topics; empty: it was
     size_t topics = 0;
     size_t partitions = 0;

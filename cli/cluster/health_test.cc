@@ -161,6 +161,17 @@ TEST_F(HealthTest, DegradedNodesAreNamedWithTheirCause) {
               R"({"node":1,"cause":"slow_disk","directory":"/a","message":"slow disk under /a"})");
 }
 
+TEST_F(HealthTest, BlockedQueuesAreNamedWithTheirCause) {
+    Health found = health();
+    found.blocked_queues = {{"workers", "jobs", 0, "why"}, {"workers", "jobs", 2, "why"}};
+    EXPECT_EQ(found.state(), State::degraded);
+    EXPECT_THAT(found.problems(),
+                ElementsAre("share group workers is blocked in jobs-0, jobs-2: why"));
+    EXPECT_THAT(found.what_to_do(), ElementsAre(testing::StartsWith("Repair the dead-letter")));
+    EXPECT_EQ(found.json()["blocked_queues"][1].dump(),
+              R"({"group":"workers","topic":"jobs","partition":2,"cause":"why"})");
+}
+
 TEST_F(HealthTest, FencedBrokersAreNamed) {
     broker(0).is_fenced = broker(1).is_fenced = true;
     EXPECT_THAT(health().problems(), ElementsAre("brokers 0,2 are out of service"));

@@ -69,6 +69,7 @@ GroupLag share_group_lag(const kafka::ShareOffsets& offsets, const std::set<std:
         PartitionLag& partition = out.partitions[name];
         partition.committed = offset.start;
         partition.lag = offset.lag;
+        partition.blocked_by = offset.blocked_by;
         if (offset.error_code == kafka::ErrorCode::none) continue;
         partition.error = kafka::name(offset.error_code);
         out.end_unknown = true;

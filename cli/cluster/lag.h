@@ -16,6 +16,7 @@ struct PartitionLag {
     std::optional<OffsetRange> range{};       // empty: see `error`
     std::optional<int64_t> lag{};
     std::string error{};
+    std::string blocked_by{};  // of a share group; empty: nothing
 };
 
 struct GroupLag {

@@ -59,7 +59,8 @@ base::Result<ClusterOverview> cluster_overview(KafkaClient& client, bool must_be
     ClusterOverview out{.from_controller = overview.present,
                         .config_warnings = std::move(overview.config_warnings),
                         .clock_problems = std::move(overview.clock_problems),
-                        .degradations = std::move(overview.degradations)};
+                        .degradations = std::move(overview.degradations),
+                        .blocked_queues = std::move(overview.blocked_queues)};
     const auto only_brokers = std::optional(std::vector<std::string>{});
     ASSIGN_OR_RETURN(out.metadata, client.metadata(overview.present ? only_brokers : std::nullopt));
     for (auto& topic : overview.topics) {

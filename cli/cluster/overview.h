@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "cli/cluster/describe.h"
+#include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/degradation.h"
 #include "kafka/messages/metadata.h"
 #include "security/rights/acl.h"
@@ -19,6 +20,7 @@ struct ClusterOverview {
     std::vector<std::string> config_warnings = {};
     std::vector<std::string> clock_problems = {};
     std::vector<kafka::Degradation> degradations = {};
+    std::vector<kafka::BlockedQueue> blocked_queues = {};
 
     /// Makes sure that `min_isr` has these topics.
     base::Status load_min_isr(KafkaClient&, const std::vector<std::string>& topics);

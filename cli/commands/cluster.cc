@@ -47,6 +47,7 @@ struct ClusterStatus {
         health.config_warnings = std::move(overview->config_warnings);
         health.clock_problems = std::move(overview->clock_problems);
         health.degradations = std::move(overview->degradations);
+        health.blocked_queues = std::move(overview->blocked_queues);
         return health;
     }
 

@@ -1,6 +1,7 @@
 #include "controller/decisions/node_health.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace controller {
@@ -26,12 +27,30 @@ void NodeHealth::report(base::BrokerId id, std::vector<kafka::Degradation> found
     degradations_[id] = {std::move(found), now};
 }
 
-std::vector<kafka::Degradation> NodeHealth::degradations(base::InstantMs now) const {
-    std::vector<kafka::Degradation> out;
-    for (const auto& [id, report] : degradations_)
+template <class T>
+std::vector<T> NodeHealth::recent(const Lists<T>& lists, base::InstantMs now) {
+    std::vector<T> out;
+    for (const auto& [id, report] : lists)
         if (now - report.at <= max_report_age_ms)
             out.insert(out.end(), report.value.begin(), report.value.end());
     return out;
+}
+
+std::vector<kafka::Degradation> NodeHealth::degradations(base::InstantMs now) const {
+    return recent(degradations_, now);
+}
+
+void NodeHealth::report_blocked(base::BrokerId id, std::vector<kafka::BlockedQueue> queues,
+                                base::InstantMs now) {
+    blocked_queues_[id] = {std::move(queues), now};
+}
+
+std::vector<kafka::BlockedQueue> NodeHealth::blocked_queues(base::InstantMs now) const {
+    auto queues = recent(blocked_queues_, now);
+    std::ranges::sort(queues, {}, [](const kafka::BlockedQueue& queue) {
+        return std::tie(queue.group, queue.topic, queue.partition);
+    });
+    return queues;
 }
 
 }  // namespace controller

@@ -6,6 +6,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
+#include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/degradation.h"
 
 namespace controller {
@@ -28,16 +29,27 @@ class NodeHealth {
     /// By node id.
     std::vector<kafka::Degradation> degradations(base::InstantMs now) const;
 
+    /// Replaces the broker's earlier report.
+    void report_blocked(base::BrokerId, std::vector<kafka::BlockedQueue>, base::InstantMs now);
+    /// By group, topic and partition.
+    std::vector<kafka::BlockedQueue> blocked_queues(base::InstantMs now) const;
+
   private:
     template <class T>
     struct Report {
         T value;
         base::InstantMs at = 0;
     };
+    template <class T>
+    using Lists = std::map<base::BrokerId, Report<std::vector<T>>>;
+
+    template <class T>
+    static std::vector<T> recent(const Lists<T>&, base::InstantMs now);
 
     base::InstantMs max_sync_age_ms_;
     std::map<base::BrokerId, Report<int32_t>> sync_times_;
-    std::map<base::BrokerId, Report<std::vector<kafka::Degradation>>> degradations_;
+    Lists<kafka::Degradation> degradations_;
+    Lists<kafka::BlockedQueue> blocked_queues_;
 };
 
 }  // namespace controller

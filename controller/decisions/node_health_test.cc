@@ -38,5 +38,14 @@ TEST(NodeHealthTest, ADegradationLastsUntilTheNextReportOrItsExpiry) {
     EXPECT_TRUE(health.degradations(10'001).empty());
 }
 
+TEST(NodeHealthTest, BlockedQueuesAreSortedAcrossBrokersAndExpire) {
+    NodeHealth health(1500);
+    const kafka::BlockedQueue first{"a", "jobs", 0, "why"}, second{"b", "jobs", 0, "why"};
+    health.report_blocked({1}, {second}, 0);
+    health.report_blocked({2}, {first}, 1);
+    EXPECT_EQ(health.blocked_queues(10'000), (std::vector{first, second}));
+    EXPECT_EQ(health.blocked_queues(10'001), std::vector{first});
+}
+
 }  // namespace
 }  // namespace controller

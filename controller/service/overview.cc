@@ -46,6 +46,7 @@ Decided<kafka::ReportNodeResponse> decide(Service::Core& core,
     // A node that was removed or replaced may still be running.
     if (members.find_id(request.node_id) != raft::Member{request.node_id, request.disk}) return out;
     core.node_health().report(id, request.degradations, core.now());
+    core.node_health().report_blocked(id, request.blocked_queues, core.now());
     config::Configs options;
     for (const auto& option : request.options) options[option.name] = option.value;
     out.records = report_file(
@@ -75,7 +76,8 @@ kafka::Overview overview_of(Service::Core& core) {
     kafka::Overview out{.present = true,
                         .config_warnings = config_warnings(state.image),
                         .clock_problems = core.clocks().problems(expected_clocks(core)),
-                        .degradations = core.node_health().degradations(core.now())};
+                        .degradations = core.node_health().degradations(core.now()),
+                        .blocked_queues = core.node_health().blocked_queues(core.now())};
     for (const auto& [name, topic] : state.image.topics()) {
         out.topics.push_back(
             {name, metadata::topic_policy(*topic).listed_as_internal, states.min_isr(*topic), {}});

@@ -131,6 +131,16 @@ groups:
           summary: "Group {{ $labels.consumergroup }} has been rebalancing for 15 minutes"
           runbook_url: docs/runbooks/alerts.md#moldaugrouprebalancing
 
+      # A new leader reports the partition only after its own attempts have failed.
+      - alert: MoldauQueueBlocked
+        expr: max by (namespace, job, sharegroup, error) (max_over_time(moldau_share_blocked_partitions[1m])) > 0
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Share group {{ $labels.sharegroup }} is blocked: its dead letters fail with {{ $labels.error }}"
+          runbook_url: docs/runbooks/alerts.md#moldauqueueblocked
+
       - alert: MoldauTransactionHangs
         expr: max by (namespace, job) (moldau_transaction_overdue_seconds) > 60
         for: 2m

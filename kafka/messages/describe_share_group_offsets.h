@@ -50,6 +50,7 @@ struct DescribeShareGroupOffsetsResponse {
         int64_t lag = -1;  // -1: unknown
         ErrorCode error_code = ErrorCode::none;
         std::optional<std::string> error_message;
+        std::string blocked_by = {};  // specific to Moldau: see BlockedQueue::cause
 
         static void fields(auto& m, auto& f) {
             f("partition_index", m.partition_index);
@@ -58,6 +59,7 @@ struct DescribeShareGroupOffsetsResponse {
             f("lag", m.lag, since(1));
             f("error_code", m.error_code);
             f("error_message", m.error_message);
+            f.tag(10'000, "blocked_by", m.blocked_by, since(1));
         }
         bool operator==(const Partition&) const = default;
     };

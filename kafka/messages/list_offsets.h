@@ -42,12 +42,15 @@ struct ListOffsetsRequest {
     int8_t isolation_level = 0;  // 0: read uncommitted, 1: read committed
     std::vector<ListOffsetsTopic> topics;
     int32_t timeout_ms = 0;  // bound on reads of tiered storage
+    /// Specific to Moldau: the response is to say what blocks this share group.
+    std::string share_group = {};
 
     static void fields(auto& m, auto& f) {
         f("replica_id", m.replica_id);
         f("isolation_level", m.isolation_level, since(2));
         f("topics", m.topics);
         f("timeout_ms", m.timeout_ms, since(10));
+        f.tag(10'000, "share_group", m.share_group, since(6));
     }
     bool operator==(const ListOffsetsRequest&) const = default;
 };
@@ -61,6 +64,7 @@ struct ListOffsetsResponse {
         int64_t timestamp = -1;  // of the record found; -1: none, or not asked for
         int64_t offset = -1;     // -1: none
         int32_t leader_epoch = -1;
+        std::string blocked_by = {};  // see ListOffsetsRequest::share_group
 
         static void fields(auto& m, auto& f) {
             f("partition_index", m.partition_index);
@@ -68,6 +72,7 @@ struct ListOffsetsResponse {
             f("timestamp", m.timestamp);
             f("offset", m.offset);
             f("leader_epoch", m.leader_epoch, since(4));
+            f.tag(10'000, "blocked_by", m.blocked_by, since(6));
         }
         bool operator==(const ListOffsetsPartitionResponse&) const = default;
     };

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/degradation.h"
 #include "kafka/wire.h"
 
@@ -47,6 +48,7 @@ struct Overview {
     std::vector<std::string> config_warnings;
     std::vector<std::string> clock_problems;
     std::vector<Degradation> degradations;  // by node
+    std::vector<BlockedQueue> blocked_queues = {};
 
     static void fields(auto& m, auto& f) {
         f("present", m.present);
@@ -54,6 +56,7 @@ struct Overview {
         f("config_warnings", m.config_warnings);
         f("clock_problems", m.clock_problems);
         f("degradations", m.degradations);
+        f("blocked_queues", m.blocked_queues);
     }
     bool operator==(const Overview&) const = default;
 };

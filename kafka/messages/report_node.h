@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/degradation.h"
 #include "kafka/wire.h"
 
@@ -30,6 +31,7 @@ struct ReportNodeRequest {
     int64_t wall_clock_ms = 0;
     std::vector<Option> options;
     std::vector<Degradation> degradations;
+    std::vector<BlockedQueue> blocked_queues = {};
 
     static void fields(auto& m, auto& f) {
         f("node_id", m.node_id);
@@ -38,6 +40,7 @@ struct ReportNodeRequest {
         f("wall_clock_ms", m.wall_clock_ms);
         f("options", m.options);
         f("degradations", m.degradations);
+        f("blocked_queues", m.blocked_queues);
     }
     bool operator==(const ReportNodeRequest&) const = default;
 };

@@ -22,6 +22,15 @@ struct DeadLetterRequest {
     storage::LogRead source = {};
 };
 
+/// A share partition whose start offset can't advance, as its dead letters can't be written.
+struct BlockedPartition {
+    Key key;
+    kafka::ErrorCode error = kafka::ErrorCode::none;
+    std::string cause;  // for people; printable
+
+    bool operator==(const BlockedPartition&) const = default;
+};
+
 /// The services of the broker that share partitions use, each on its own shard.
 class Environment {
   public:
@@ -32,6 +41,8 @@ class Environment {
     /// runs on the shard, never inside the call.
     virtual void write_dead_letters(io::Shard&, DeadLetterRequest,
                                     base::Function<void(kafka::Outcome<base::Offset>)> done) = 0;
+    /// Replaces the shard's previous report.
+    virtual void report_blocked(const io::Shard&, const std::vector<BlockedPartition>&) = 0;
 };
 
 }  // namespace share

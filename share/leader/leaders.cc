@@ -139,6 +139,11 @@ void Leaders::acknowledge(const Key& key, std::string_view member,
     served->acknowledge(member, acknowledgements, std::move(done));
 }
 
+std::optional<BlockedPartition> Leaders::blocked(const Key& key) {
+    const auto served = find(key);
+    return served ? served->blocked() : std::nullopt;
+}
+
 void Leaders::schedule_maintenance(Local& local) {
     if (local.timer || local.stopped) return;
     local.timer = local.shard.after(std::chrono::seconds(1), [this, &local] { maintain(local); });
@@ -150,13 +155,27 @@ void Leaders::maintain(Local& local) {
     for (const auto& [key, served] : local.partitions) served->maintain();
     absl::erase_if(local.partitions, [](const auto& entry) { return entry.second->replaceable(); });
     remove_applied(local.moves);
+    report_blocked(local);
     if (!local.partitions.empty() || !local.moves.empty() || local.sessions.size() > 0)
         schedule_maintenance(local);
+}
+
+void Leaders::report_blocked(Local& local) {
+    constexpr size_t max_reported = 100;
+    std::vector<BlockedPartition> blocked;
+    for (const auto& [key, served] : local.partitions) {
+        if (blocked.size() == max_reported) break;
+        if (auto one = served->blocked()) blocked.push_back(*std::move(one));
+    }
+    if (blocked == local.blocked) return;
+    local.blocked = std::move(blocked);
+    dependencies_.environment.report_blocked(local.shard, local.blocked);
 }
 
 LeaderStats Leaders::stats(const io::Shard& shard, size_t max_lags) const {
     const Local& local = *locals_[shard.index()];
     LeaderStats stats{local.counts.groups, {}, local.sessions.size()};
+    for (const BlockedPartition& one : local.blocked) ++stats.blocked[{one.key.group, one.error}];
     for (const auto& [key, served] : local.partitions) {
         if (stats.lags.size() == max_lags) break;
         if (const auto lag = served->lag()) stats.lags.emplace_back(key, *lag);

@@ -1,6 +1,7 @@
 #pragma once
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -43,6 +44,8 @@ class Leaders {
     kafka::Outcome<std::shared_ptr<ServedPartition>> open(const Key&);
     void acknowledge(const Key&, std::string_view member, std::span<const Acknowledgement>,
                      ServedPartition::Acknowledged);
+    /// See ServedPartition::blocked(). Loads nothing.
+    std::optional<BlockedPartition> blocked(const Key&);
 
     // On that shard:
 
@@ -63,7 +66,8 @@ class Leaders {
         absl::flat_hash_map<Key, std::shared_ptr<ServedPartition>> partitions;
         Moves moves;  // of drain(); maintain() removes those that are applied
         GroupCounts counts;
-        std::unique_ptr<io::Timer> timer;  // while there is anything to maintain
+        std::vector<BlockedPartition> blocked;  // as last reported
+        std::unique_ptr<io::Timer> timer;       // while there is anything to maintain
         bool stopped = false;
     };
 
@@ -75,6 +79,7 @@ class Leaders {
     void remove_applied(Moves&);
     void schedule_maintenance(Local&);
     void maintain(Local&);
+    void report_blocked(Local&);
 
     const ServedPartition::Dependencies dependencies_;
     std::atomic<size_t> session_count_{0};

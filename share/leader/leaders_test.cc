@@ -236,6 +236,43 @@ TEST_F(ShareLeaders, LocksSurviveANewEpochButNotAnotherLeader) {
     EXPECT_EQ(fetch("b"), "NOT_LEADER_OR_FOLLOWER");
 }
 
+TEST_F(ShareLeaders, LocksSurviveTheRemovalOfSeveralFollowers) {
+    append({"0", "1"});
+    fetch("a");
+    log().assign(replication::testing::led_alone(3));
+    acknowledge("a", {0, 0, accept});
+    EXPECT_THAT(results, testing::ElementsAre(none));
+    EXPECT_EQ(state.writes.back().leader_epoch, 0) << "so that any later leader's read fences it";
+    append({"2"});
+    EXPECT_EQ(fetch("b"), "2-2x1");
+}
+
+TEST_F(ShareLeaders, NothingIsDeliveredByAStateThatAnotherLeaderHasReadMeanwhile) {
+    append({"0"});
+    fetch("a");
+    append({"1", "2"});
+    state.stored.leader_epoch = 1;
+    state.stored.start_offset = 2;
+    log().assign(replication::testing::led_alone(2));
+    EXPECT_EQ(fetch("a"), "2-2x1");
+}
+
+TEST_F(ShareLeaders, ADrainedPartitionDeliversAgainIfItNeverSawTheOtherLeader) {
+    fetch("a");
+    drain(1);
+    log().assign(replication::testing::led_alone(2));
+    append({"0"});
+    EXPECT_EQ(fetch("a"), "0-0x1");
+}
+
+TEST_F(ShareLeaders, AStartOffsetBeyondTheEndHasNoLag) {
+    state.stored.start_offset = 1;
+    fetch("a");
+    EXPECT_THAT(leaders.stats(shards.at(0), 10).lags, testing::IsEmpty());
+    append({"0"});
+    EXPECT_THAT(leaders.stats(shards.at(0), 10).lags, testing::ElementsAre(testing::Pair(key, 0)));
+}
+
 TEST_F(ShareLeaders, ADrainEndsOnceAllAcknowledgementsAreDurable) {
     append({"0", "1"});
     fetch("a");
@@ -337,6 +374,50 @@ TEST_F(ShareLeaders, DeadLettersCopyTheRecordsThatFitTheirTopic) {
     EXPECT_EQ(state.stored.start_offset, 3);
     EXPECT_THAT(dead_letters(600), testing::ElementsAre(StartsWith("3 ")));
     EXPECT_EQ(state.stored.start_offset, 4);
+}
+
+TEST_F(ShareLeaders, DeadLettersOfDeletedRecordsHaveOnlyHeaders) {
+    using testing::StartsWith;
+    environment.group_settings.dead_letter_topic = "dlq.orders";
+    environment.group_settings.dead_letter_copies_record = true;
+    append({"0", "1"});
+    fetch("a");
+    log().delete_records(1, timeout, [](const auto&) {});
+    shards.settle();
+    acknowledge("a", {0, 1, reject});
+    EXPECT_THAT(dead_letters(1000), testing::ElementsAre(StartsWith("null ")));
+    EXPECT_THAT(dead_letters(1000), testing::ElementsAre(StartsWith("1 ")));
+    EXPECT_EQ(state.stored.start_offset, 2);
+}
+
+TEST_F(ShareLeaders, APartitionIsReportedAsBlockedWhileItsDeadLettersKeepFailing) {
+    const auto fail_for = [this](base::InstantMs ms) {
+        for (; ms > 0; ms -= 100) {
+            for (auto& [request, done] : std::exchange(environment.dead_letters, {}))
+                done(kafka::Error{invalid_record, "no key"});
+            pass(100);
+        }
+    };
+    append({"0", "1"});
+    fetch("a");
+    for (const base::Offset offset : {0, 1}) {
+        environment.group_settings.dead_letter_topic = "dlq.orders";
+        acknowledge("a", {offset, offset, reject});
+        fail_for(ServedPartition::blocked_after_ms - 100);
+        EXPECT_THAT(environment.blocked, testing::IsEmpty());
+        fail_for(1100);
+        const BlockedPartition expected{
+            key, invalid_record,
+            "dead letters can't be written to dlq.orders: INVALID_RECORD (no key)"};
+        EXPECT_THAT(environment.blocked, testing::ElementsAre(expected));
+        EXPECT_EQ(leaders.blocked(key), expected);
+        EXPECT_EQ((leaders.stats(shards.at(0), 0).blocked[{"g", invalid_record}]), 1);
+        pass(5000);
+        if (offset == 0) dead_letters(1000);
+        else environment.group_settings.dead_letter_topic.clear();
+        pass(1000);
+        EXPECT_THAT(environment.blocked, testing::IsEmpty());
+    }
 }
 
 }  // namespace

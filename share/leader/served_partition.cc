@@ -78,20 +78,29 @@ std::string ServedPartition::label() const {
 replication::Partition* ServedPartition::refresh() {
     if (closed_) return nullptr;
     const auto found = dependencies_.partitions.find(key_.partition);
-    // If the epoch rose by one and this broker still leads, no other has led in between.
-    if (!found.ok() || !(*found)->leading() || (*found)->leader_epoch() > leader_epoch_ + 1) {
+    if (!found.ok() || !(*found)->leading() || !follow_epoch((*found)->leader_epoch())) {
         if (draining_ && core_ && core_->has_acquired())
             spdlog::info("{} leader moved with records still acquired, they are delivered again",
                          label());
         close(not_the_leader());
         return nullptr;
     }
-    leader_epoch_ = (*found)->leader_epoch();
     if (core_) {
         core_->set_settings(dependencies_.environment.settings(shard_, key_.group));
         core_->advance_log_start((*found)->log().start());
     }
     return *found;
+}
+
+/// The epoch also rises when a follower is removed. If it has risen by one, no other broker has led
+/// in between. Otherwise the coordinator knows whether another has read the state.
+bool ServedPartition::follow_epoch(base::LeaderEpoch epoch) {
+    if (epoch <= std::exchange(leader_epoch_, epoch) + 1) return true;
+    if (draining_) return false;
+    skipped_epochs_ = true;
+    aborted_ = {};
+    validate();
+    return true;
 }
 
 void ServedPartition::load() {
@@ -140,13 +149,16 @@ void ServedPartition::begin_validation() {
         summary_in_flight_ = false;
         validated_at_ = shard_.now();
         // A group that is deleted and created again repeats its state epochs.
-        if (stored.ok() &&
-            (stored->state_epoch != state_epoch_ || stored->start_offset < start ||
-             stored->leader_epoch < loaded_epoch_ || stored->leader_epoch > leader_epoch_))
+        if (stored.ok() && (stored->state_epoch != state_epoch_ || stored->start_offset < start ||
+                            stored->leader_epoch < loaded_epoch_))
             return close({ErrorCode::not_leader_or_follower, "The group's offsets were reset."});
+        // Without a coordinator, it is better to serve the members than to stop them all, unless
+        // another leader may have delivered the records.
+        if (stored.ok() ? stored->leader_epoch > loaded_epoch_ : skipped_epochs_)
+            return close(not_the_leader());
         if (validation_ == Validation::requested) return begin_validation();
-        // Without a coordinator, it is better to serve the members than to stop them all.
         validation_ = Validation::none;
+        skipped_epochs_ = false;
         flush_and_wake();
     };
     dependencies_.state.summarize(shard_, {key_}, while_open(compare));
@@ -258,9 +270,11 @@ void ServedPartition::notify_if_drained() {
 void ServedPartition::maintain() {
     flush_and_wake();
     if (!core_) return;
+    // The group's dead-letter topic may have been unset.
+    if (dead_letter_failure_ && !core_->awaits_dead_letters()) dead_letter_failure_.reset();
     const auto now = shard_.now();
     // While records wait for the group it stays, so that its lag is reported.
-    if (now - used_at_ >= idle_timeout_ms && core_->idle() && lag() == 0)
+    if (now - used_at_ >= idle_timeout_ms && core_->idle() && lag().value_or(0) == 0)
         return close(not_the_leader());
     if (now - validated_at_ >= validation_interval_ms) begin_validation();
 }
@@ -285,7 +299,19 @@ std::optional<int64_t> ServedPartition::lag() const {
     const auto partition = dependencies_.partitions.find(key_.partition);
     if (!core_ || !partition.ok()) return std::nullopt;
     const int64_t behind = (*partition)->high_watermark() - core_->start_offset();
+    if (behind < 0) return std::nullopt;
     return std::max<int64_t>(behind - core_->delivery_complete_count(), 0);
+}
+
+std::optional<BlockedPartition> ServedPartition::blocked() const {
+    if (!core_ || !dead_letter_failure_) return std::nullopt;
+    const auto& [error, since] = *dead_letter_failure_;
+    if (shard_.now() - since < blocked_after_ms) return std::nullopt;
+    std::string cause =
+        fmt::format("dead letters can't be written to {}: {}",
+                    kafka::printable(core_->settings().dead_letter_topic), kafka::name(error.code));
+    if (!error.message.empty()) cause += " (" + kafka::printable(error.message) + ")";
+    return BlockedPartition{key_, error.code, std::move(cause)};
 }
 
 void ServedPartition::flush() {
@@ -324,7 +350,7 @@ void ServedPartition::schedule_tick(base::InstantMs at) {
 void ServedPartition::write_state(StateWrite write) {
     dependencies_.state.write(
         shard_,
-        {key_, state_epoch_, leader_epoch_, write.start_offset, write.delivery_complete_count,
+        {key_, state_epoch_, loaded_epoch_, write.start_offset, write.delivery_complete_count,
          std::move(write.batches)},
         while_open([this, id = write.id](const Error& error) { state_written(id, error); }));
 }
@@ -344,14 +370,8 @@ void ServedPartition::state_written(WriteId id, const Error& error) {
 
 void ServedPartition::write_dead_letters(std::vector<DeadLetters> letters) {
     DeadLetterRequest request{key_, core_->settings().dead_letter_topic, std::move(letters)};
-    if (core_->settings().dead_letter_copies_record) {
-        const auto partition = dependencies_.partitions.find(key_.partition);
-        if (!partition.ok()) return dead_letters_written(partition.error());
-        auto source =
-            (*partition)->held(request.letters.front().first_offset, kDeadLetterSourceBytes);
-        if (!source.ok()) return dead_letters_written(source.error());
-        request.source = *std::move(source);
-    }
+    if (core_->settings().dead_letter_copies_record)
+        if (const auto error = add_source(request)) return dead_letters_written(*error);
     dependencies_.environment.write_dead_letters(
         shard_, std::move(request), while_open([this](const kafka::Outcome<base::Offset>& end) {
             dead_letters_written(end);
@@ -359,13 +379,35 @@ void ServedPartition::write_dead_letters(std::vector<DeadLetters> letters) {
         }));
 }
 
+/// Deleted records have nothing to copy, so their letters get a request of their own.
+std::optional<Error> ServedPartition::add_source(DeadLetterRequest& request) const {
+    const auto partition = dependencies_.partitions.find(key_.partition);
+    if (!partition.ok()) return partition.error();
+    auto& letters = request.letters;
+    const base::Offset log_start = (*partition)->log().start();
+    if (letters.front().first_offset < log_start) {
+        std::erase_if(letters, [&](const auto& some) { return some.first_offset >= log_start; });
+        letters.back().last_offset = std::min(letters.back().last_offset, log_start - 1);
+        return std::nullopt;
+    }
+    auto source = (*partition)->held(letters.front().first_offset, kDeadLetterSourceBytes);
+    if (!source.ok()) return source.error();
+    request.source = *std::move(source);
+    return std::nullopt;
+}
+
 void ServedPartition::dead_letters_written(const kafka::Outcome<base::Offset>& end) {
     core_->dead_letters_done(end.ok() ? *end : 0, shard_.now());
-    if (std::exchange(dead_letters_fail_, !end.ok()) == !end.ok()) return;
-    if (end.ok()) spdlog::info("{} dead letters are written again", label());
-    else
+    if (end.ok()) {
+        if (dead_letter_failure_) spdlog::info("{} dead letters are written again", label());
+        dead_letter_failure_.reset();
+    } else if (dead_letter_failure_) {
+        dead_letter_failure_->error = end.error();
+    } else {
+        dead_letter_failure_ = Failure{end.error(), shard_.now()};
         spdlog::warn("{} dead letters can't be written, and their records wait: {} {}", label(),
                      kafka::name(end.error().code), end.error().message);
+    }
 }
 
 void ServedPartition::add_waiter(const std::shared_ptr<Waiter>& waiter,

@@ -61,6 +61,8 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
 
     static constexpr base::InstantMs validation_interval_ms = 10'000;
     static constexpr base::InstantMs idle_timeout_ms = 300'000;
+    /// Outlasts a failover of the dead-letter topic.
+    static constexpr base::InstantMs blocked_after_ms = 5000;
 
     /// `partition` must be the leader. load() comes next.
     ServedPartition(const Dependencies&, GroupCounts&, Key, replication::Partition& partition);
@@ -91,8 +93,11 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     void close(const kafka::Error& error);
     /// A failed load is reported to fetches for a moment first, so that they don't repeat it.
     bool replaceable() const { return closed_ && shard_.now() >= replaceable_at_; }
-    /// The number of records below the high watermark that are not complete; nullopt: not loaded.
+    /// The number of records below the high watermark that are not complete; nullopt: not loaded,
+    /// or the start offset is beyond the high watermark.
     std::optional<int64_t> lag() const;
+    /// Set once its dead letters have failed for `blocked_after_ms`.
+    std::optional<BlockedPartition> blocked() const;
 
   private:
     /// Wraps a callback so that it is dropped once this object is closed.
@@ -101,6 +106,8 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     /// Returns null, after closing this object, if the broker has stopped leading. Otherwise it
     /// passes the current settings and log start offset to the core.
     replication::Partition* refresh();
+    /// Returns false if the loaded state can't be used in that epoch.
+    bool follow_epoch(base::LeaderEpoch);
     kafka::Outcome<replication::Partition*> begin_fetch();
     /// The core, unless fetches have to wait.
     SharePartition* fetchable();
@@ -115,6 +122,7 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     void write_state(StateWrite);
     void state_written(WriteId, const kafka::Error&);
     void write_dead_letters(std::vector<DeadLetters>);
+    std::optional<kafka::Error> add_source(DeadLetterRequest&) const;
     void dead_letters_written(const kafka::Outcome<base::Offset>&);
     void schedule_tick(base::InstantMs at);
     void notify_if_drained();
@@ -129,8 +137,10 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     GroupCounts& counts_;
     const Key key_;
     const std::string name_;  // of the topic partition
+    /// All writes have this epoch, so they are fenced once another leader has read the state.
     const base::LeaderEpoch loaded_epoch_;
     base::LeaderEpoch leader_epoch_;
+    bool skipped_epochs_ = false;  // another broker may have led in them; until it is validated
     int32_t state_epoch_ = -1;
     std::unique_ptr<SharePartition> core_;  // null until it is loaded, and once it is closed
 
@@ -152,7 +162,11 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     std::optional<kafka::Error> lookup_error_;  // for the next fetch
 
     std::map<WriteId, std::vector<Acknowledged>> acknowledgements_;
-    bool dead_letters_fail_ = false;
+    struct Failure {
+        kafka::Error error;  // the latest
+        base::InstantMs since = 0;
+    };
+    std::optional<Failure> dead_letter_failure_;
     std::unique_ptr<io::Timer> timer_;
     base::InstantMs timer_at_ = 0;
     std::vector<std::weak_ptr<Waiter>> waiters_;  // oldest first

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "kafka/errors.h"
 #include "share/partition/events.h"
 
 namespace share {
@@ -14,6 +15,8 @@ struct LeaderStats {
     std::map<std::string, DeliveryCounts> counts;  // by group; see GroupCounts
     std::vector<std::pair<Key, int64_t>> lags;
     size_t sessions = 0;
+    /// Numbers of blocked partitions, by group and error.
+    std::map<std::pair<std::string, kafka::ErrorCode>, int64_t> blocked = {};
 };
 
 }  // namespace share

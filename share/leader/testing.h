@@ -21,8 +21,12 @@ class FakeEnvironment final : public Environment {
     void write_dead_letters(io::Shard&, DeadLetterRequest request, Done done) override {
         dead_letters.emplace_back(std::move(request), std::move(done));
     }
+    void report_blocked(const io::Shard&, const std::vector<BlockedPartition>& all) override {
+        blocked = all;
+    }
 
     config::ShareGroupSettings group_settings;
+    std::vector<BlockedPartition> blocked;
     std::deque<std::pair<DeadLetterRequest, Done>> dead_letters;
 };
 

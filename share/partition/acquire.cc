@@ -33,13 +33,17 @@ SharePartition::Range SharePartition::next_available(base::Offset from, base::In
 /// Kafka limits the distance from the start offset. Here acknowledgements count as soon as they
 /// arrive, so that fetching overlaps their write. With a backoff one waiting record would hold up
 /// all others, so then only incomplete records count, and the ranges have a limit of their own.
+/// Deleted records add nothing to the distance.
 int64_t SharePartition::free_locks() const {
     const bool counts_distance = settings_.redelivery_backoff_ms <= 0;
     const int64_t limit = settings_.max_record_locks;
     if (static_cast<int64_t>(records_.range_count()) >= 2 * limit) return 0;
     int64_t used = 0;
-    for (const Range& range : records_.all())
-        if (!is_complete(range.projected()) || (counts_distance && used > 0)) used += range.size();
+    for (const Range& range : records_.all()) {
+        if (!is_complete(range.projected())) used += range.size();
+        else if (counts_distance && used > 0)
+            used += std::clamp<int64_t>(range.last + 1 - log_start_, 0, range.size());
+    }
     return limit - used;
 }
 

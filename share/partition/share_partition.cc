@@ -18,6 +18,12 @@ kafka::Error invalid_record_state(std::string message) {
     return {kafka::ErrorCode::invalid_record_state, std::move(message)};
 }
 
+kafka::Error not_acquired(base::Offset offset) {
+    return invalid_record_state("Offset " + std::to_string(offset) +
+                                " is not acquired by this member. Its lock may have expired: "
+                                "acknowledge or renew within share.record.lock.duration.ms.");
+}
+
 void append_batch(std::vector<StateBatch>& batches, const StateBatch& next) {
     if (!batches.empty()) {
         StateBatch& last = batches.back();
@@ -100,6 +106,10 @@ kafka::Outcome<WriteId> SharePartition::acknowledge(
 
 std::optional<kafka::Error> SharePartition::validate(std::string_view member,
                                                      const Acknowledgement& one) const {
+    // Success would promise a dead letter, but the record was deleted after its lock was lost.
+    if (one.type == AcknowledgeType::reject && !settings_.dead_letter_topic.empty() &&
+        one.first_offset < std::min(records_.start(), log_start_))
+        return not_acquired(one.first_offset);
     if (one.last_offset < records_.start()) return std::nullopt;
     if (records_.range_count() == 0) return no_records_acquired();
     if (one.last_offset >= records_.end())
@@ -108,10 +118,7 @@ std::optional<kafka::Error> SharePartition::validate(std::string_view member,
     for (const Range& range : records_.from(one.first_offset)) {
         if (range.first > one.last_offset) break;
         if (range.state != DeliveryState::acquired || range.member != member || range.pending())
-            return invalid_record_state(
-                "Offset " + std::to_string(std::max(range.first, one.first_offset)) +
-                " is not acquired by this member. Its lock may have expired: acknowledge or renew "
-                "within share.record.lock.duration.ms.");
+            return not_acquired(std::max(range.first, one.first_offset));
     }
     if (one.type == AcknowledgeType::renew && !settings_.renew_enabled)
         return invalid_record_state(
@@ -144,8 +151,17 @@ void SharePartition::release_member(std::string_view member, base::InstantMs now
 }
 
 void SharePartition::advance_log_start(base::Offset offset) {
-    if (offset <= records_.start()) return;
-    records_.drop_below(offset);
+    log_start_ = std::max(log_start_, offset);
+    if (records_.start() < log_start_) forget_deleted();
+}
+
+/// This needs no write: the next leader finds the same log start offset.
+void SharePartition::forget_deleted() {
+    if (settings_.dead_letter_topic.empty()) records_.drop_below(log_start_);
+    if (records_.start() < log_start_)
+        for (Range& range : records_.isolate(records_.start(), log_start_ - 1))
+            if (range.state == DeliveryState::available && !range.pending())
+                static_cast<Delivery&>(range) = {.state = DeliveryState::archived};
     records_.normalize();
 }
 
@@ -222,6 +238,11 @@ bool SharePartition::has_acquired() const {
         records_.all(), [](const Range& range) { return range.state == DeliveryState::acquired; });
 }
 
+bool SharePartition::awaits_dead_letters() const {
+    return std::ranges::any_of(records_.all(),
+                               [this](const Range& range) { return needs_dead_letter(range); });
+}
+
 SharePartition::Progress SharePartition::progress(WriteId write) const {
     base::Offset start = records_.start();
     int64_t complete = 0;
@@ -265,7 +286,7 @@ void SharePartition::write_done(WriteId id, bool succeeded, base::InstantMs now)
         if (succeeded) commit(range, now);
         else range.write = kNoWrite;
     }
-    records_.normalize();
+    forget_deleted();
     if (succeeded)
         stored_ = {std::max(stored_.start_offset, written.mapped().start_offset),
                    written.mapped().complete_count};

@@ -47,13 +47,14 @@ class SharePartition {
     std::optional<base::Offset> next_offset(base::InstantMs now) const;
 
     /// Applies all acknowledgements or none. They must be ascending and disjoint. Offsets below the
-    /// start offset are ignored. Returns the write whose outcome is the response; kNoWrite:
-    /// success.
+    /// start offset are ignored, unless a deleted record is rejected too late for its dead letter.
+    /// Returns the write whose outcome is the response; kNoWrite: success.
     kafka::Outcome<WriteId> acknowledge(std::string_view member, std::span<const Acknowledgement>,
                                         base::InstantMs now);
     /// Releases all records of a member whose session has ended.
     void release_member(std::string_view member, base::InstantMs now);
-    /// Forgets the records below the log start offset.
+    /// Forgets the records below the log start offset. With a dead-letter topic, those that are
+    /// acquired or await their dead letter stay, but are not delivered again.
     void advance_log_start(base::Offset);
 
     /// Expires locks, ends backoffs, and retries changes whose write has failed.
@@ -81,6 +82,7 @@ class SharePartition {
     bool idle() const;
     /// Whether a record is acquired. It stays so until its acknowledgement is durable.
     bool has_acquired() const;
+    bool awaits_dead_letters() const;
     const InFlightRecords& records() const { return records_; }
 
   private:
@@ -108,6 +110,7 @@ class SharePartition {
     // share_partition.cc
     std::optional<kafka::Error> validate(std::string_view member, const Acknowledgement&) const;
     void apply(Range&, AcknowledgeType, base::InstantMs now);
+    void forget_deleted();
     void begin_change(Range&, DeliveryState target, Cause);
     void begin_release(Range&, Cause);
     void commit(Range&, base::InstantMs now);
@@ -121,6 +124,7 @@ class SharePartition {
 
     config::ShareGroupSettings settings_;
     InFlightRecords records_;
+    base::Offset log_start_ = 0;
     DeliveryCounts counts_;
 
     WriteId open_write_ = 1;  // collects the changes until take_write()

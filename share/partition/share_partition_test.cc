@@ -224,6 +224,35 @@ TEST_F(SharePartitionTest, ArchivesARecordOnlyAfterItsDeadLetter) {
     EXPECT_THAT(partition.take_dead_letters(now), ElementsAre(DeadLetters{4, 9, 1, true}));
 }
 
+TEST_F(SharePartitionTest, DeletedRecordsStillGetTheirDeadLetters) {
+    settings.dead_letter_topic = "dlq.orders";
+    settings.max_record_locks = 20;
+    load();
+    acquire("a");
+    acknowledge("a", {0, 1, reject});
+    partition.advance_log_start(50);
+    EXPECT_EQ(acquire("b"), "50-59x1") << "deleted records don't count towards the lock limit";
+    acknowledge("a", {2, 4, reject});
+    acknowledge("a", {5, 9, release});
+    EXPECT_EQ(partition.next_offset(now), 60) << "the released records are gone";
+    EXPECT_THAT(partition.take_dead_letters(now), ElementsAre(DeadLetters{0, 4, 1, true}));
+    EXPECT_EQ(partition.start_offset(), 0);
+    partition.dead_letters_done(5, now);
+    complete_writes();
+    EXPECT_EQ(last_write.start_offset, 50);
+}
+
+TEST_F(SharePartitionTest, ARejectionThatIsTooLateForItsDeadLetterFails) {
+    settings.dead_letter_topic = "dlq.orders";
+    load();
+    acquire("a");
+    partition.advance_log_start(10);
+    pass(30'000);
+    EXPECT_EQ(partition.start_offset(), 10);
+    EXPECT_EQ(send("a", {{0, 9, reject}}), ErrorCode::invalid_record_state);
+    EXPECT_EQ(send("a", {{0, 9, accept}}), ErrorCode::none);
+}
+
 TEST_F(SharePartitionTest, RemovingTheDeadLetterTopicArchivesWaitingRecords) {
     load(0, {{0, 4, DeliveryState::archiving, 1}});
     EXPECT_THAT(partition.take_dead_letters(now), IsEmpty());

@@ -109,10 +109,19 @@ bool Ghost::holds(Tenure& tenure, const std::string& member, base::Offset offset
     return lock.member == member && lock.write == kNoWrite;
 }
 
+/// Whether it rejects a deleted record that can no longer get its dead letter.
+bool Ghost::rejects_forgotten(const Tenure& tenure, const Acknowledgement& one) const {
+    return one.type == AcknowledgeType::reject && !settings_.dead_letter_topic.empty() &&
+           one.first_offset < std::min(tenure.start, topic_.start);
+}
+
 void Ghost::acknowledged(Tenure& tenure, const std::string& member,
                          std::span<const Acknowledgement> acknowledgements,
                          const kafka::Outcome<WriteId>& outcome) {
-    bool is_entitled = true;
+    bool is_entitled = std::ranges::none_of(
+        acknowledgements, [&](const auto& one) { return rejects_forgotten(tenure, one); });
+    if (!is_entitled && outcome)
+        violate("confirmed a reject that gets no dead letter", acknowledgements[0].first_offset);
     for (const auto& [first, last, type] : acknowledgements)
         for (auto offset = std::max(first, tenure.start); offset <= last; ++offset) {
             const bool is_held = holds(tenure, member, offset);
@@ -146,6 +155,7 @@ void Ghost::confirm(const Tenure& tenure, base::Offset offset, AcknowledgeType t
     auto& record = history(tenure.state_epoch, offset);
     if (record.last_delivered_by > tenure.rank && offset >= topic_.start)
         violate("a deposed leader confirmed a record that its successor has delivered", offset);
+    if (type == AcknowledgeType::reject) record.reject_confirmed = true;
     record.finished_by = std::min(record.finished_by.value_or(tenure.rank), tenure.rank);
 }
 
@@ -193,9 +203,19 @@ void Ghost::dead_lettered(const Tenure& tenure, base::Offset offset) {
     record.dead_lettered = true;
 }
 
+/// The start offset has moved up to `start`.
+void Ghost::check_forgotten(Tenure& tenure, base::Offset start) {
+    if (settings_.dead_letter_topic.empty()) return;
+    for (auto offset = tenure.start; offset < start; ++offset)
+        if (const auto& lock = grown_to(tenure.locks, offset);
+            !lock.member.empty() && lock.deadline > world_.now())
+            violate("forgot a record that its holder may still reject", offset);
+}
+
 void Ghost::inspect(Tenure& tenure, const SharePartition& partition, size_t writes_in_flight) {
     if (partition.start_offset() < tenure.start)
         violate("the leader's start offset fell", partition.start_offset());
+    check_forgotten(tenure, partition.start_offset());
     tenure.start = partition.start_offset();
     const auto timer = partition.next_deadline();
     int64_t locked = 0;
@@ -214,8 +234,10 @@ void Ghost::inspect(Tenure& tenure, const SharePartition& partition, size_t writ
 
 void Ghost::check_finished(int32_t state_epoch, base::Offset first, base::Offset last) {
     if (last >= topic_.end()) return violate("finished a record that is not there", last);
-    for (auto offset = std::max(first, topic_.start); offset <= last; ++offset) {
+    for (auto offset = first; offset <= last; ++offset) {
         auto& record = history(state_epoch, offset);
+        const bool is_owed_a_letter = record.reject_confirmed && record.always_dead_letters;
+        if (offset < topic_.start && !is_owed_a_letter) continue;
         if (record.accepted || record.archived || !topic_.batch_of(offset).deliverable) continue;
         record.archived = true;
         check_undeliverable(record, "a record is lost", offset);

@@ -66,6 +66,7 @@ class Ghost {
         int16_t max_count = 0;
         bool accepted = false;  // or acknowledged as a gap; confirmed or not
         bool rejected = false;
+        bool reject_confirmed = false;
         bool dead_lettered = false;
         bool archived = false;  // in the stored state, which was checked then
         /// Of the settings since its first delivery, any of which may have decided its fate.
@@ -87,6 +88,8 @@ class Ghost {
     History& history(int32_t state_epoch, base::Offset);
     void delivered(Tenure&, base::Offset, int16_t count, std::string_view member);
     bool holds(Tenure&, const std::string& member, base::Offset) const;
+    bool rejects_forgotten(const Tenure&, const Acknowledgement&) const;
+    void check_forgotten(Tenure&, base::Offset start);
     void confirm(const Tenure&, base::Offset, AcknowledgeType);
     void note_settings(History&) const;
     void check_undeliverable(const History&, const std::string& rule, base::Offset);

@@ -234,6 +234,24 @@ tests:
         eval_time: 18m
         exp_samples: [{labels: '{alertname="MoldauGroupRebalancing", consumergroup="stuck"}', value: 1}]
 
+  - name: a queue that stays blocked across a change of leader, and one that recovers
+    interval: 15s
+    input_series:
+      - series: moldau_share_blocked_partitions{job="m", instance="0"}
+        values: 0x40
+      - series: moldau_share_blocked_partitions{job="m", instance="0", sharegroup="stuck", error="INVALID_RECORD"}
+        values: 1x7 stale
+      - series: moldau_share_blocked_partitions{job="m", instance="1", sharegroup="stuck", error="INVALID_RECORD"}
+        values: _x9 1x30
+      - series: moldau_share_blocked_partitions{job="m", instance="0", sharegroup="recovers", error="INVALID_CONFIG"}
+        values: 2x4 stale
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 2m45s}
+      - expr: count by (alertname, sharegroup, error) (ALERTS{alertstate="firing"})
+        eval_time: 3m15s
+        exp_samples:
+          - {labels: '{alertname="MoldauQueueBlocked", sharegroup="stuck", error="INVALID_RECORD"}', value: 1}
+
   - name: a transaction that should have ended minutes ago, and one that ends late
     interval: 15s
     input_series:

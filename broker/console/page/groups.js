@@ -19,8 +19,15 @@ function totalLag({ known_lag: known, unknown_partitions: unknown, uncommitted_p
 function whyLagIsUnknown({ unknown_partitions: unknown, uncommitted_partitions: uncommitted, type }) {
   const missing = type === "share" ? "stored no start offset" : "committed no offset";
   return [
-    unknown > 0 && el("p", {}, badge("bad", "Lag unknown"), ` The end of ${number(unknown)} of the partitions could not be read.`),
+    unknown > 0 && el("p", {}, badge("bad", "Lag unknown"), ` In ${number(unknown)} of the partitions, the end could not be read or the group is past it.`),
     uncommitted > 0 && el("p", {}, badge("warn", "Lag unknown"), ` The group has ${missing} for ${number(uncommitted)} of its partitions.`)];
+}
+
+function whatBlocks({ partitions }) {
+  return [...new Set(partitions.map((p) => p.blocked_by).filter(Boolean))].map((cause) => {
+    const count = partitions.filter((p) => p.blocked_by === cause).length;
+    return el("p", {}, badge("bad", "Blocked"), ` In ${number(count)} of the partitions, ${cause}.`);
+  });
 }
 
 function partitionLag({ committed, end, lag: behind, error }) {
@@ -62,7 +69,7 @@ function partitionsPanel(found) {
     if (p.member_count === 0) return "–";
     return shared ? `${number(p.member_count)} member${p.member_count === 1 ? "" : "s"}` : named(client.get(p.member) ?? p.member);
   };
-  return panel("Partitions", whyLagIsUnknown(found), found.partitions.length === 0 ? el("p", { class: "muted" }, "The group has read nothing yet.") : table("Partitions",
+  return panel("Partitions", whatBlocks(found), whyLagIsUnknown(found), found.partitions.length === 0 ? el("p", { class: "muted" }, "The group has read nothing yet.") : table("Partitions",
     [{ text: "Topic", name: true }, { text: "Partition", number: true }, { text: shared ? "Start" : "Committed", number: true, wide: true },
       { text: "End", number: true, wide: true }, { text: "Lag", number: true }, { text: "Read by", wide: true }],
     found.partitions.map((p) => [el("a", { href: link(["topic", p.topic], { partition: p.partition, offset: p.committed }) }, named(p.topic)),

@@ -179,7 +179,8 @@ void GroupSync::read_ends(const RoundPtr& round) {
         }
         read_home(round);
     };
-    handlers::find_end_offsets(context_.node_call(), std::move(wanted), context_.guarded(on_ends));
+    handlers::find_end_offsets(context_.node_call(), "", std::move(wanted),
+                               context_.guarded(on_ends));
 }
 
 void GroupSync::read_home(const RoundPtr& round) {

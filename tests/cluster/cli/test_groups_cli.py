@@ -13,6 +13,7 @@ from tests.harness.paths import BINARY, ROOT
 from tests.harness.ports import http_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.browser import Browser
+from tests.support.cluster_state import health
 from tests.support.web import Metrics, get_json
 from tests.support.wire import Body
 
@@ -139,6 +140,31 @@ def test_a_missing_dead_letter_topic_is_pointed_out(groups):
     assert "'dlq.later' does not exist" in groups(*configure).err
     groups("topic", "create", "dlq.later")
     assert groups(*configure).err == ""
+
+
+def test_a_blocked_queue_shows_its_cause_until_it_is_repaired(groups):
+    queue(groups, "stuck", 2)
+    groups("topic", "create", "dlq.stuck", "-p", 1, "--set", "errors.deadletterqueue.group.enable=true",
+           "--set", "cleanup.policy=compact")
+    for broker in BROKERS:  # a broker responds once it has applied the change
+        groups("group", "config", "stuck", "--set", "errors.deadletterqueue.topic.name=dlq.stuck", to=broker)
+    take(groups, "stuck", "-n", 1, "--ack", "reject")
+
+    [blocked] = wait_until(lambda: health(groups)["blocked_queues"], "the status names the queue")
+    cause = blocked.pop("cause")
+    assert blocked == {"group": "stuck", "topic": "stuck", "partition": 0}
+    assert cause.startswith("dead letters can't be written to dlq.stuck: INVALID_RECORD") and "compacted" in cause
+    line = f"share group stuck is blocked in stuck-0: {cause}"
+    assert line in groups("cluster", "status", code=ERROR).err
+    assert line in groups("group", "describe", "stuck").out
+    assert describe(groups, "stuck")["partitions"][0]["blocked_by"] == cause
+    assert get_json(groups, "/console/api/group?group=stuck")["partitions"][0]["blocked_by"] == cause
+    labels = {"sharegroup": "stuck", "error": "INVALID_RECORD"}
+    assert {Metrics(groups, b)("moldau_share_blocked_partitions", **labels) for b in BROKERS} == {1, None}
+
+    groups("group", "config", "stuck", "--delete", "errors.deadletterqueue.topic.name")
+    wait_until(lambda: not health(groups)["blocked_queues"], "the queue continues")
+    assert describe(groups, "stuck")["partitions"][0]["blocked_by"] is None
 
 
 def test_an_empty_format_warns_that_messages_are_accepted(groups):

@@ -69,6 +69,8 @@ def test_a_new_leader_continues_the_deliveries_and_the_dead_letters(three):
         group.heartbeat(-1)
         assert group.alter("jobs", 7) == 0
         assert Member(connection, GROUP, "bob", topic).fetch().acquired == [(7, 9, 1)]
+        assert group.alter("jobs", 11) == 0
+        assert group.offsets() == {"jobs": (11, -1, 0)}, "a start offset beyond the end has no lag"
 
 
 def test_sessions_work_behind_one_address_and_end_with_their_connection(three):
