@@ -10,7 +10,7 @@
 
 namespace base {
 
-/// What compiling may still cost. Several patterns can share one. The cost is estimated from the
+/// The remaining cost of compiling. Several patterns can share one. The cost is estimated from the
 /// text, so all nodes reach the same verdict. The defaults suit the user's own process, and the
 /// operator's configuration.
 struct RegexBudget {

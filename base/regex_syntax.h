@@ -3,7 +3,7 @@
 #include <string_view>
 #include <vector>
 
-/// What base/regex.cc needs to know about a pattern in RE2's syntax before RE2 parses it. All of it
+/// The structure and cost of a pattern in RE2's syntax, found before RE2 parses it. All of this
 /// takes linear time, and accepts any text: syntax errors are left to RE2.
 namespace base::regex_syntax {
 

@@ -15,7 +15,7 @@
 namespace broker {
 
 /// The name under which a client takes turns. Clients that have not logged in, or for which another
-/// broker acts, are told apart by `fallback`, such as their address.
+/// broker acts, are identified by `fallback`, such as their address.
 std::string user_for_turns(const Principal*, std::string_view fallback);
 
 /// Runs work whose cost a client controls on one thread, one job at a time. Users take turns by the
