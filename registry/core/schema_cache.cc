@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "registry/core/subject.h"
 
 namespace registry {
@@ -15,6 +16,21 @@ namespace {
 /// Of a parsed schema, however small.
 constexpr size_t kMinParsedBytes = 4 << 10;
 
+/// A high estimate of the longest full name in a Protobuf text. Each declaration holds copies of
+/// its own.
+size_t full_name_bytes(std::string_view text) {
+    constexpr size_t limit = 512;
+    size_t word = 0, longest_word = 0, depth = 0, max_depth = 0;
+    for (const char c : text) {
+        word = absl::ascii_isalnum(c) || c == '_' || c == '.' ? word + 1 : 0;
+        if (c == '{') ++depth;
+        if (c == '}' && depth > 0) --depth;
+        longest_word = std::max(longest_word, word);
+        max_depth = std::max(max_depth, depth);
+    }
+    return std::min(limit, longest_word * (max_depth + 1));
+}
+
 /// The memory of a parsed text follows the number of its values or declarations more than its size.
 size_t parsed_text_bytes(SchemaType type, std::string_view text) {
     constexpr std::string_view punctuation = "{[,:;=";
@@ -22,8 +38,8 @@ size_t parsed_text_bytes(SchemaType type, std::string_view text) {
         text, [&](char c) { return punctuation.find(c) != std::string_view::npos; });
     if (type != SchemaType::Protobuf) return 4 * text.size() + 160 * parts;
     const bool is_base64 = text.find_first_of("{;") == std::string_view::npos;
-    if (is_base64) parts = text.size() / 4;
-    return 4 * text.size() + 512 * parts;
+    if (is_base64) parts = text.size() / 16;
+    return 4 * text.size() + (768 + 3 * full_name_bytes(text)) * parts;
 }
 
 /// A schema whose references are being resolved.

@@ -91,6 +91,8 @@ TEST(SchemaCache, CountsAtLeastTheMemoryThatASchemaTakes) {
                                         R"("size":1}}}},)") +
                                R"({"name":"f","type":"int"}]})"},
         {SchemaType::Protobuf, "message M{}"},
+        {SchemaType::Protobuf, numbered("message M{0}{{}}")},
+        {SchemaType::Protobuf, "message M{" + numbered("map<bool,bool>f{0}={0};") + "}"},
         {SchemaType::Protobuf, "package " + long_name + ";" + numbered("message M{0}{{}}")},
         {SchemaType::Protobuf,
          "message " + long_name + "{" + numbered("map<bool,bool>f{0}={0};") + "}"},
