@@ -38,6 +38,7 @@ moldau_library(broker
         rpc/service.cc rpc/share_messages.cc rpc/share_sessions.cc rpc/share_stream.cc rpc/unary.cc
         rpc/broker_produce.cc rpc/share_environment.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
+        shard/fair_worker.cc
     COLD
         access/access.cc access/file_stamps.cc access/issuer_keys.cc access/jwks_endpoint.cc access/keys.cc
         access/passwords.cc access/revocation_file.cc access/scram_users.cc access/tokens.cc
@@ -91,7 +92,7 @@ moldau_library(broker
         share_leader registry_api registry_core
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map
         absl::flat_hash_set absl::random_random absl::synchronization absl::time nlohmann_json::nlohmann_json
-        CURL::libcurl PkgConfig::prometheus re2::re2 spdlog::spdlog share_coordinator)
+        CURL::libcurl PkgConfig::prometheus regex spdlog::spdlog share_coordinator)
 target_compile_definitions(moldau_broker PUBLIC MOLDAU_VERSION="${PROJECT_VERSION}")
 
 moldau_test(broker_test

@@ -7,7 +7,7 @@ moldau_library(config
         foreign_options.cc idle_options.cc listener_key.cc listener_options.cc listener_security.cc listener_view.cc
         listeners.cc migration.cc option_rules.cc options_doc.cc properties.cc security_options.cc server_properties.cc
         link_options.cc shared_options.cc templates.cc unenforced_limits.cc value_mistakes.cc voters.cc
-    DEPS base identity rights absl::strings re2::re2)
+    DEPS base identity rights absl::strings regex)
 
 moldau_test(config_test
     SOURCES

@@ -7,9 +7,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "base/contains.h"
+#include "base/regex.h"
 #include "config/broker_options.h"
 #include "config/view.h"
-#include "re2/re2.h"
 
 namespace config {
 
@@ -52,16 +52,19 @@ std::vector<std::string> known_assignors(const std::vector<std::string>& entries
 std::optional<OffsetReset> parse_offset_reset(const std::string& text) {
     if (text == "latest") return OffsetReset{};
     if (text == "earliest") return OffsetReset{OffsetReset::Kind::earliest};
-    static const RE2 by_duration(
+    constexpr std::string_view pattern =
         R"(by_duration:(?i)P(?:(\d{1,9})D)?)"
-        R"((?:T(?:(\d{1,9})H)?(?:(\d{1,9})M)?(?:(\d{1,12}(?:\.\d*)?)S)?)?)");
-    std::string days, hours, minutes, seconds;
-    if (!RE2::FullMatch(text, by_duration, &days, &hours, &minutes, &seconds) ||
-        (days + hours + minutes + seconds).empty() || absl::EndsWithIgnoreCase(text, "T"))
+        R"((?:T(?:(\d{1,9})H)?(?:(\d{1,9})M)?(?:(\d{1,12}(?:\.\d*)?)S)?)?)";
+    static const base::Regex by_duration =
+        base::Regex::compile(pattern, {.captures = true}).value();
+    const auto groups = by_duration.groups(text);
+    if (!groups || absl::EndsWithIgnoreCase(text, "P") || absl::EndsWithIgnoreCase(text, "T"))
         return std::nullopt;
-    const auto number = [](const std::string& digits) {
+    const std::string_view days = (*groups)[1], hours = (*groups)[2], minutes = (*groups)[3],
+                           seconds = (*groups)[4];
+    const auto number = [](std::string_view digits) {
         double value = 0;
-        return absl::SimpleAtod(digits, &value) ? value : 0;
+        return absl::SimpleAtod(std::string(digits), &value) ? value : 0;
     };
     const double total =
         ((number(days) * 24 + number(hours)) * 60 + number(minutes)) * 60 + number(seconds);

@@ -138,7 +138,8 @@ class Produce : public std::enable_shared_from_this<Produce> {
                           .transactional = transactional_,
                           .refused_batches = call_->refused_batches,
                           .guards_order = differs(*call_, Difference::order_at_new_leader),
-                          .waits_for_topic = differs(*call_, Difference::wait_for_new_topic)};
+                          .waits_for_topic = differs(*call_, Difference::wait_for_new_topic),
+                          .principal = call_->principal.get()};
         if (by_id() && !call_->local.image->topic(topic.topic_id))
             ask.why_refused = [call = call_](const std::string& name) {
                 return broker::authorization_error(*call, to_produce, name);

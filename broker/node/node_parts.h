@@ -40,6 +40,7 @@
 #include "broker/rpc/share_environment.h"
 #include "broker/services.h"
 #include "broker/shard/client_usage.h"
+#include "broker/shard/fair_worker.h"
 #include "groups/coordinators.h"
 #include "io/shard.h"
 #include "io/socket.h"
@@ -134,6 +135,8 @@ class Node::Parts {
     std::unique_ptr<schemas::TopicLog> registry_log;
     std::unique_ptr<schemas::Service> registry;
     std::unique_ptr<SchemaValidator> schema_validator;
+    std::unique_ptr<io::Shards> pattern_thread;
+    std::unique_ptr<FairWorker> pattern_worker;
     std::unique_ptr<schemas::Listener> registry_listener;  // null: none is configured
     std::unique_ptr<linking::Links> cluster_links;
     std::unique_ptr<Connections> connections;
@@ -152,6 +155,7 @@ class Node::Parts {
     void open_coordinators();
     void open_share_leaders();
     void open_registry();
+    void open_pattern_worker();
     void open_produce_forwarding();
     void stop_registry();
     void connect_replicas();
