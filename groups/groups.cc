@@ -207,7 +207,7 @@ kafka::DescribeGroupsResponse::DescribedGroup Groups::describe(const std::string
                                                                bool as_classic) const {
     if (const auto* group = find_classic(id)) return group->describe();
     if (const auto* group = find_consumer(id);
-        as_classic && group != nullptr && group->looks_classic())
+        as_classic && group != nullptr && group->passes_as_classic())
         return group->describe_as_classic();
     kafka::DescribeGroupsResponse::DescribedGroup missing;
     missing.group_id = id;

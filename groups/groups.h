@@ -72,7 +72,7 @@ class Groups {
     kafka::OffsetFetchResponse::OffsetFetchResponseGroup fetch(
         const kafka::OffsetFetchRequest::OffsetFetchRequestGroup&, bool require_stable,
         const Offsets::Which& hidden = nullptr) const;
-    /// Describes a classic group; with `as_classic` also a consumer group that looks_classic().
+    /// Describes a classic group; with `as_classic` also a consumer group that passes_as_classic().
     kafka::DescribeGroupsResponse::DescribedGroup describe(const std::string& id, int16_t version,
                                                            bool as_classic = false) const;
     kafka::ConsumerGroupDescribeResponse::DescribedGroup consumer_describe(

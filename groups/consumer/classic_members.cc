@@ -40,23 +40,27 @@ void Group::join(const kafka::JoinGroupRequest& request, const Caller& caller, T
     const bool unknown = request.member_id.empty();
     const auto& member_id = unknown ? caller.member_suffix : request.member_id;
     const auto& instance_id = request.group_instance_id;
-    const auto reject = [&](ErrorCode error, const std::string& id) {
+    const auto reject = [&](ErrorCode error) {
+        const std::string id = error == ErrorCode::member_id_required ? member_id : "";
         turn.answer(caller.request, kafka::JoinGroupResponse{.error_code = error, .member_id = id});
     };
     // As in Kafka, group.consumer.migration.policy=disabled keeps the protocols apart.
     if (!settings().may_upgrade && !settings().may_downgrade)
-        return reject(ErrorCode::inconsistent_group_protocol, request.member_id);
+        return reject(ErrorCode::inconsistent_group_protocol);
     Update next{.member_id = member_id};
     if (instance_id && unknown) {
         if (const auto* holder = static_member(*instance_id)) next.replaces = holder->first;
     } else if (instance_id) {
         if (const auto e = check_member(member_id, instance_id); e != ErrorCode::none)
-            return reject(e, member_id);
+            return reject(e);
     }
-    auto subscription = supports(request, next)
-                            ? parse_subscription(request.protocols.front().metadata, *cluster_)
-                            : std::nullopt;
-    if (!subscription) return reject(ErrorCode::inconsistent_group_protocol, request.member_id);
+    if (!supports(request, next)) return reject(ErrorCode::inconsistent_group_protocol);
+    // KIP-394. The id is not remembered: any id may join a consumer group.
+    const bool needs_id = unknown && !instance_id && caller.version >= 4;
+    auto subscription = parse_subscription(request.protocols.front().metadata, *cluster_);
+    // Kafka reads the subscription only from the join that has an id.
+    if (!subscription && needs_id) return reject(ErrorCode::member_id_required);
+    if (!subscription) return reject(ErrorCode::inconsistent_group_protocol);
     next.owned = std::move(subscription->owned);
     next.metadata = {.instance_id = instance_id,
                      .rack_id = std::move(subscription->rack_id),
@@ -65,10 +69,8 @@ void Group::join(const kafka::JoinGroupRequest& request, const Caller& caller, T
                      .topics = std::move(subscription->topics),
                      .rebalance_timeout_ms = request.rebalance_timeout_ms,
                      .classic = {{request.session_timeout_ms, request.protocols}}};
-    if (const auto exceeded = check_bounds(next)) return reject(exceeded->error_code, "");
-    // KIP-394. The id is not remembered: any id may join a consumer group.
-    if (unknown && !instance_id && caller.version >= 4)
-        return reject(ErrorCode::member_id_required, member_id);
+    if (const auto exceeded = check_bounds(next)) return reject(exceeded->error_code);
+    if (needs_id) return reject(ErrorCode::member_id_required);
 
     update(std::move(next), caller, turn);
     auto& entry = *members_.find(member_id);
@@ -112,10 +114,11 @@ void Group::sync(const kafka::SyncGroupRequest& request, RequestId to, Turn& tur
         return reject(ErrorCode::rebalance_in_progress);
     }
     member.rebalance_deadline = no_alarm;
-    turn.answer(to, kafka::SyncGroupResponse{.protocol_type = protocol_type(),
-                                             .protocol_name = protocol,
-                                             .assignment = encode_assignment(
-                                                 member.current.assigned.partitions, *cluster_)});
+    turn.answer(to, kafka::SyncGroupResponse{
+                        .protocol_type = protocol_type(),
+                        .protocol_name = protocol,
+                        .assignment = encode_assignment(member.current.assigned.partitions,
+                                                        member.metadata, *cluster_)});
 }
 
 void Group::heartbeat(const kafka::HeartbeatRequest& request, RequestId to, Turn& turn) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/endian.h"
 #include "groups/record_format.h"
 #include "kafka/consumer_protocol.h"
 
@@ -93,11 +94,21 @@ std::optional<ClassicAssignment> parse_assignment(base::View in, const Cluster& 
                              message->user_data && !message->user_data->empty()};
 }
 
-base::Bytes encode_assignment(const PartitionSet& partitions, const Cluster& cluster) {
+base::Bytes encode_assignment(const PartitionSet& partitions, const MemberMetadata& member,
+                              const Cluster& cluster) {
     kafka::TopicPartitions named;
     for (const auto& [id, index] : partitions)
         if (const auto topic = cluster.topic(id)) named.emplace_back(topic->name, index);
-    return kafka::assignment(named);
+    auto encoded = kafka::assignment(named);
+    if (!member.classic || member.classic->protocols.empty()) return encoded;
+    // Both begin with their version, and all versions of an assignment have the same fields.
+    constexpr int16_t max_version = 3;
+    const auto& subscription = member.classic->protocols.front().metadata;
+    if (subscription.size() >= sizeof(int16_t))
+        base::store_be(
+            encoded.data(),
+            std::clamp<int16_t>(base::load_be<int16_t>(subscription.data()), 0, max_version));
+    return encoded;
 }
 
 }  // namespace groups::consumer

@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "groups/cluster.h"
+#include "groups/consumer_records.h"
 #include "groups/partition_set.h"
 
 namespace groups::consumer {
@@ -26,6 +27,7 @@ struct ClassicAssignment {
 std::optional<ClassicSubscription> parse_subscription(base::View, const Cluster&);
 std::optional<ClassicAssignment> parse_assignment(base::View, const Cluster&);
 
-base::Bytes encode_assignment(const PartitionSet&, const Cluster&);
+/// In the version of the member's subscription, if it is a classic one.
+base::Bytes encode_assignment(const PartitionSet&, const MemberMetadata&, const Cluster&);
 
 }  // namespace groups::consumer

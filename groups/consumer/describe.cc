@@ -62,7 +62,7 @@ kafka::ConsumerGroupDescribeResponse::DescribedGroup Group::describe() const {
     return group;
 }
 
-bool Group::looks_classic() const {
+bool Group::passes_as_classic() const {
     return std::ranges::all_of(members_, [](const Entry& e) {
         return e.second.metadata.classic || kafka::is_grpc_member(e.first);
     });
@@ -85,7 +85,7 @@ kafka::DescribeGroupsResponse::DescribedGroup Group::describe_as_classic() const
         described.client_host = member.metadata.client_host;
         described.member_metadata = kafka::subscription(member.metadata.topics);
         described.member_assignment =
-            encode_assignment(member.current.assigned.partitions, *cluster_);
+            encode_assignment(member.current.assigned.partitions, member.metadata, *cluster_);
     }
     return group;
 }

@@ -112,7 +112,7 @@ class Group {
     kafka::ConsumerGroupDescribeResponse::DescribedGroup describe() const;
     /// Whether no Kafka client is a member by the consumer protocol. The group would then be a
     /// classic one if the gRPC clients had not chosen otherwise (decision 53).
-    bool looks_classic() const;
+    bool passes_as_classic() const;
     kafka::DescribeGroupsResponse::DescribedGroup describe_as_classic() const;
 
     // See AnyGroup.

@@ -73,7 +73,7 @@ classic::Group Group::downgraded(Now now) const {
              .rebalance_timeout_ms = m.rebalance_timeout_ms,
              .session_timeout_ms = classic.session_timeout_ms,
              .protocols = std::move(classic.protocols),
-             .assignment = encode_assignment(member.current.assigned.partitions, *cluster_)});
+             .assignment = encode_assignment(member.current.assigned.partitions, m, *cluster_)});
     }
     // Reconciled members have the assignment epoch, so they can still commit before they rejoin.
     return {id_, *config_, assignment_epoch(), std::move(members), state() != State::stable, now};

@@ -91,6 +91,33 @@ TEST_F(Migration, ClassicMembersNeedAProtocolInCommon) {
     EXPECT_EQ(join_error(join(other)), ErrorCode::member_id_required);
 }
 
+TEST_F(Migration, AClassicMemberGetsItsIdBeforeItsSubscriptionIsRead) {
+    Client a{"a"};
+    converge({&a});
+    auto member = classic_member();
+    member.version = 9;
+    member.metadata = "";
+    EXPECT_EQ(join_error(join(member)), ErrorCode::member_id_required);
+    member.member = "given";
+    const auto rejected = join(member);
+    EXPECT_EQ(join_error(rejected), ErrorCode::inconsistent_group_protocol);
+    EXPECT_EQ(joined(rejected).member_id, "");
+}
+
+TEST_F(Migration, AnAssignmentHasTheVersionOfTheSubscription) {
+    Client a{"a"};
+    converge({&a});
+    auto member = classic_member();
+    member.metadata[1] = 1;
+    member.metadata.append(4, '\0');  // version 1 adds the owned partitions
+    const auto request = join(member);
+    persist_all();
+    const auto& response = joined(request);
+    const auto synced = sync(response.member_id, response.generation_id);
+    EXPECT_THAT(text(response_to<kafka::SyncGroupResponse>(synced).assignment),
+                testing::StartsWith(member.metadata.substr(0, 2)));
+}
+
 TEST_F(Migration, ADowngradeRebalancesAlsoAfterAFailover) {
     Client a{"a"};
     const auto old = mixed_group(a);
