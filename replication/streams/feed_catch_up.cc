@@ -76,12 +76,16 @@ bool Feed::start_fetch(Entry& entry, const Partition& here) {
     const auto& log = here.log();
     const auto from = std::max(entry.next, log.start());
     entry.next = from;
-    auto read = log.read(from, log.end(), static_cast<uint32_t>(options_.message_bytes), true);
+    const bool is_throttled = throttled(entry, here);
+    // A second's worth at most, or a small partition would pass any throttle in one message.
+    auto max_bytes = static_cast<int64_t>(options_.message_bytes);
+    if (is_throttled) max_bytes = std::min(max_bytes, world_.quotas.rate(entry.id, to_));
+    auto read = log.read(from, log.end(), static_cast<uint32_t>(max_bytes), true);
     if (!read.ok()) {
         fail(entry, read.status());
         return false;
     }
-    if (throttled(entry, here)) world_.quotas.spend(entry.id, to_, read->bytes, world_.home.now());
+    if (is_throttled) world_.quotas.spend(entry.id, to_, read->bytes, world_.home.now());
     entry.waits = false;
     fetching_ = true;
     world_.shards.block([&home = world_.home, alive = std::weak_ptr(alive_), id = entry.id,

@@ -50,6 +50,13 @@ bool Quotas::hold(const base::TopicPartition& id, base::BrokerId to) {
     return held;
 }
 
+int64_t Quotas::rate(const base::TopicPartition& id, base::BrokerId to) {
+    const std::scoped_lock lock(mutex_);
+    int64_t lowest = INT64_MAX;
+    each(id, to, [&](const base::Throttle& one) { lowest = std::min(lowest, one.rate()); });
+    return lowest;
+}
+
 void Quotas::spend(const base::TopicPartition& id, base::BrokerId to, int64_t bytes,
                    base::InstantMs now) {
     const std::scoped_lock lock(mutex_);

@@ -48,6 +48,8 @@ class Quotas {
 
     /// Whether there is a rate for it, as long as it is not in sync.
     bool hold(const base::TopicPartition&, base::BrokerId to);
+    /// The lowest of its rates, in bytes a second; INT64_MAX if it has none.
+    int64_t rate(const base::TopicPartition&, base::BrokerId to);
     /// What it was sent.
     void spend(const base::TopicPartition&, base::BrokerId to, int64_t bytes, base::InstantMs now);
     /// How long until it may be sent more, in ms; 0: now.

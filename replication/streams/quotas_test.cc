@@ -36,6 +36,8 @@ TEST(QuotasTest, HoldOnlyWhatIsNamed) {
     EXPECT_TRUE(quotas.hold(kOrders, kThree)) << "whoever gets it";
     EXPECT_TRUE(quotas.hold(kPayments, kTwo));
     EXPECT_FALSE(quotas.hold(kPayments, kThree));
+    EXPECT_EQ(quotas.rate(kOrders, kTwo), 1000);
+    EXPECT_EQ(quotas.rate(kPayments, kTwo), 500);
     EXPECT_EQ(sent(quotas, kPayments, {kThree}), 1'000'000) << "all that was asked for";
     quotas.set({}, 200'000);
     EXPECT_FALSE(quotas.hold(kOrders, kTwo));

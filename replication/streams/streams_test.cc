@@ -87,7 +87,7 @@ TEST(StreamsTest, AQuotaHoldsBackWhoIsNotInSync) {
     const auto begun = std::chrono::steady_clock::now();
     for (const int i : {0, 1}) b.assign(i, a.id(), 1, {a.id(), b.id()}, {a.id()});
     EXPECT_TRUE(soon([&] { return b.end(1) == 30; }));
-    EXPECT_LT(b.end(0), 30) << "one message goes at once";
+    EXPECT_LE(b.end(0), 1) << "one batch goes at once";
     throttle(400'000 / kLess);
     EXPECT_TRUE(soon([&] { return b.end(0) == 30; }));
     EXPECT_GE(std::chrono::steady_clock::now() - begun, 300ms);
