@@ -12,7 +12,7 @@ std::vector<base::Option> coordinator_options() {
             .at_least(0),
         int32("group.min.session.timeout.ms", 6000,
               "Minimum session timeout that a member may request.")
-            .at_least(1),
+            .at_least(0),
         int32("group.max.session.timeout.ms", 1'800'000,
               "Maximum session timeout that a member may request.")
             .at_least(1),

@@ -46,6 +46,13 @@ ConfigEntry described_for_broker(ConfigEntry entry) {
     return with_kafka_synonyms(std::move(entry), option.name);
 }
 
+bool is_listed(const ConfigEntry& entry) {
+    const std::string_view name = entry.option->name;
+    const bool is_throttle = name.ends_with(".replication.throttled.rate") ||
+                             name == "replica.alter.log.dirs.io.max.bytes.per.second";
+    return !is_throttle || entry.source != ConfigSource::fallback;
+}
+
 std::vector<ConfigEntry> described_for_cluster(const ConfigView& view) {
     auto entries = view.all_cluster_wide();
     const auto is_min_isr = [](const auto& entry) { return entry.option->name == min_isr_option; };

@@ -9,6 +9,8 @@ namespace config {
 
 ConfigEntry described_for_topic(ConfigEntry);
 ConfigEntry described_for_broker(ConfigEntry);
+/// False for a broker's throttle that is not set, which Kafka leaves out.
+bool is_listed(const ConfigEntry&);
 /// The cluster-wide defaults, which always include min.insync.replicas.
 std::vector<ConfigEntry> described_for_cluster(const ConfigView&);
 

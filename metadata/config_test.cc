@@ -73,6 +73,16 @@ TEST(Config, ADefaultIsDescribedOnlyUnderTheBrokerOptionsOwnName) {
                         {"log.retention.hours", "168", ConfigSource::fallback}}));
 }
 
+TEST(Config, AThrottleIsListedOnlyIfItIsSet) {
+    const auto image =
+        image_with({broker_config_record(kSelf, "leader.replication.throttled.rate", "3")});
+    Configs none;
+    ConfigView view(*image, kSelf, none);
+    EXPECT_TRUE(config::is_listed(view.broker("leader.replication.throttled.rate")));
+    EXPECT_FALSE(config::is_listed(view.broker("follower.replication.throttled.rate")));
+    EXPECT_TRUE(config::is_listed(view.broker("log.retention.ms")));
+}
+
 TEST(Config, MinIsrIsDescribedAsADefaultOfTheCluster) {
     const std::string name = "min.insync.replicas";
     Configs file;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/handlers/handlers.h"
+#include "broker/requests/client_login.h"
 #include "kafka/negotiation.h"
 #include "metadata/features.h"
 
@@ -11,6 +12,7 @@ namespace broker::handlers {
 namespace {
 
 kafka::ErrorCode api_versions_error(const Call& call, const kafka::ApiVersionsRequest& request) {
+    if (call.login && call.login->in_progress()) return kafka::ErrorCode::illegal_sasl_state;
     if (call.version >= 3 && (!kafka::valid_software_text(request.client_software_name) ||
                               !kafka::valid_software_text(request.client_software_version)))
         return kafka::ErrorCode::invalid_request;

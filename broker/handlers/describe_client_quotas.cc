@@ -55,8 +55,8 @@ kafka::Outcome<QuotaFilter> components_of(const std::vector<QuotaFilterComponent
     }
     if (out.contains("ip") && out.size() > 1)
         return Error{ErrorCode::invalid_request,
-                     "IP filter component should not be used with user or clientId filter "
-                     "component."};
+                     "Invalid entity filter component combination: an ip can't be combined with a "
+                     "user or a client-id."};
     return out;
 }
 

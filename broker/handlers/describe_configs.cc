@@ -126,8 +126,8 @@ void describe_configs(CallPtr call, DescribeConfigsRequest request,
         }
         const auto& keys = asked.configuration_keys;
         for (const auto& entry : *found)
-            if (!keys || keys->empty() ||
-                std::find(keys->begin(), keys->end(), entry.option->name) != keys->end())
+            if (!keys || keys->empty() ? config::is_listed(entry)
+                                       : std::ranges::count(*keys, entry.option->name) > 0)
                 out.configs.push_back(describe(entry, request));
         if (asked.resource_type == resource::broker && !asked.resource_name.empty() && keys &&
             std::ranges::count(*keys, config::kCertificateWarnings) > 0)

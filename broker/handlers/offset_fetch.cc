@@ -112,6 +112,8 @@ void offset_fetch(CallPtr call, OffsetFetchRequest request, Reply<OffsetFetchRes
             std::move(call), std::move(request),
             [reply = std::move(reply)](const OffsetFetchResponse& all) mutable { reply(all); });
     auto one = groups::in_groups(request);
+    // Only version 1 needs the requested partitions, to repeat a group's error for each.
+    if (call->version >= 2) request.topics.reset();
     fetch_groups(std::move(call), std::move(one),
                  [requested = std::move(request),
                   reply = std::move(reply)](OffsetFetchResponse all) mutable {

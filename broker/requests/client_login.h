@@ -49,6 +49,8 @@ class ClientLogin : public std::enable_shared_from_this<ClientLogin> {
     const identity::LoginRules& rules() const { return rules_; }
     /// Whether the next frame is a bare token.
     bool expects_raw_token() const { return raw_tokens_ && login_.in_progress(); }
+    /// Whether a handshake has succeeded, and its exchange has not ended.
+    bool in_progress() const { return login_.in_progress(); }
     bool failed() const { return failed_; }
     /// Null until the client has authenticated.
     const std::shared_ptr<const Principal>& principal() const { return principal_; }

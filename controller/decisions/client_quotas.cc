@@ -87,7 +87,8 @@ kafka::Outcome<QuotaEntity> quota_entity_of(const std::vector<kafka::QuotaEntity
     if (out == QuotaEntity{}) return invalid("Invalid empty client quota entity");
     if (!out.ip) return out;
     if (out.user || out.client_id)
-        return invalid("Quotas of an ip can't be of a user or a client-id, too");
+        return invalid(
+            "Invalid quota entity combination: an ip can't be combined with a user or a client-id");
     if (out.ip->empty()) return out;
     const auto address = address_of(*out.ip);
     if (!address) return invalid(*out.ip + " is not a valid IP");

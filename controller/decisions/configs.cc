@@ -126,7 +126,8 @@ kafka::Outcome<const base::Option*> broker_option(const std::string& name, bool 
             return invalid_request(name + " is not supported: " + foreign.why);
     }
     if (option == nullptr || option->scope == base::OptionScope::fixed)
-        return invalid_request(name + " can only be changed by a restart");
+        return invalid_request("Cannot update these configs dynamically: [" + name +
+                               "]. It can only be changed by a restart");
     if (all && option->scope != base::OptionScope::cluster)
         return invalid_request(name + " can only be changed for one broker at a time");
     return option;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <string_view>
 
 #include "config/link_options.h"
 #include "controller/decisions/elections.h"
@@ -23,6 +24,9 @@ namespace {
 using kafka::Error;
 using kafka::ErrorCode;
 using Update = kafka::UpdateFeaturesRequest::FeatureUpdateKey;
+
+/// Kafka's upgrade instructions enable it. Here it is always on, and never stored.
+constexpr std::string_view elr_version = "eligible.leader.replicas.version";
 
 enum Kind : int8_t { upgrade = 1, safe_downgrade = 2, unsafe_downgrade = 3 };
 
@@ -145,8 +149,12 @@ std::optional<Error> refused_update(const State& state, const std::vector<Quorum
     const int8_t kind = kind_of(update);
     const int16_t level = update.max_version_level;
     const auto& known = metadata::supported_features();
+    if (update.feature == elr_version) {
+        if (level == 1) return std::nullopt;
+        return refused("eligible leader replicas are always on, so " + update.feature + " is 1");
+    }
     if (!known.contains(update.feature))
-        return refused("there is no feature " + update.feature.substr(0, 100));
+        return refused(update.feature.substr(0, 100) + ": Moldau does not support this feature");
     if (kind < upgrade || kind > unsafe_downgrade)
         return Error{ErrorCode::invalid_request, "unknown upgrade type"};
     if (auto error = too_old("node " + std::to_string(state.self.value), known, update))
@@ -229,7 +237,8 @@ Decision<kafka::UpdateFeaturesResponse> update_features(
                           "duplicate feature " + update.feature.substr(0, 100)};
         if (error) return refuse(*error);
         d.response.results.push_back({update.feature, ErrorCode::none, std::nullopt});
-        if (metadata::level_of(state.image, update.feature) != update.max_version_level)
+        if (update.feature != elr_version &&
+            metadata::level_of(state.image, update.feature) != update.max_version_level)
             d.records.push_back(metadata::feature_record(update.feature, update.max_version_level));
     }
     for (const auto& [feature, needed] :

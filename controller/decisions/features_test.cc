@@ -63,6 +63,13 @@ TEST_F(Features, RiseWhenEveryBrokerCan) {
     EXPECT_EQ(update(2, 9), ErrorCode::invalid_request);
 }
 
+TEST_F(Features, EligibleLeaderReplicasAreAlwaysOn) {
+    const std::string name = "eligible.leader.replicas.version";
+    EXPECT_EQ(update(1, 1, false, name), ErrorCode::none);
+    EXPECT_EQ(level(name), 0) << "older nodes could not replay its record";
+    EXPECT_EQ(update(0, 2, false, name), ErrorCode::invalid_update_version);
+}
+
 TEST_F(Features, AControllerThatIsNoBrokerCounts) {
     add_broker(1, {1, 2});
     members = {{1, std::nullopt}, {7, metadata::Features{{"metadata.version", {1, 1}}}}};

@@ -81,7 +81,7 @@ Error alter(const ReassignContext& asked, const metadata::Topic& topic, const Pa
         const size_t now = without(p.replicas, p.adding_replicas).size();
         if (!asked.other_counts && replicas->size() != now)
             return {ErrorCode::invalid_replication_factor,
-                    "the partition has " + std::to_string(now) + " replicas, not " +
+                    "The replication factor is changed from " + std::to_string(now) + " to " +
                         std::to_string(replicas->size())};
     }
     Change change = replicas ? begun(p, broker_ids(*replicas)) : taken_back(p);

@@ -88,7 +88,6 @@ kafka::DescribeQuorumResponse::PartitionData partition(const Service::Core& core
     const auto& raft = core.quorum().raft();
     const int64_t now = io::wall_clock();
     kafka::DescribeQuorumResponse::PartitionData out;
-    out.error_message = std::nullopt;
     out.leader_id = core.self().id;
     out.leader_epoch = static_cast<int32_t>(raft.term());
     out.high_watermark = raft.committed() + 1;
@@ -123,7 +122,6 @@ kafka::DescribeQuorumResponse::PartitionData partition(const Service::Core& core
 Decided<kafka::DescribeQuorumResponse> decide(Service::Core& core,
                                               const kafka::DescribeQuorumRequest& request) {
     Decided<kafka::DescribeQuorumResponse> out;
-    out.response.error_message = std::nullopt;
     for (const auto& topic : request.topics) {
         auto& row = out.response.topics.emplace_back();
         row.topic_name = topic.topic_name;

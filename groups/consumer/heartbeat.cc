@@ -21,7 +21,7 @@ const char* invalid_field(const Group::Heartbeat& request, int16_t version) {
     const int32_t epoch = request.member_epoch;
     if (request.member_id.empty() && (version >= 1 || epoch > 0 || epoch == leave_epoch))
         return "MemberId is empty.";
-    if (request.group_id.empty()) return "GroupId is empty.";
+    if (request.group_id.empty()) return "GroupId can't be empty.";
     if (request.instance_id == "") return "InstanceId is empty.";
     if (request.rack_id == "") return "RackId is empty.";
     if (epoch < away_epoch) return "MemberEpoch is less than -2.";

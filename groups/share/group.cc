@@ -10,7 +10,7 @@ std::optional<std::string> check_heartbeat(const kafka::ShareGroupHeartbeatReque
     constexpr size_t max_member_id_length = 36;
     if (request.member_id.empty() || request.member_id.size() > max_member_id_length)
         return "MemberId must have 1 to 36 characters.";
-    if (request.group_id.empty()) return "GroupId is empty.";
+    if (request.group_id.empty()) return "GroupId can't be empty.";
     if (request.rack_id == "") return "RackId is empty.";
     if (request.member_epoch < consumer::leave_epoch) return "MemberEpoch is less than -1.";
     const auto& topics = request.subscribed_topic_names;

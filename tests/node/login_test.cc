@@ -151,6 +151,14 @@ TEST_F(LoginTest, ASessionEndsUnlessTheClientLogsInAgain) {
     EXPECT_TRUE(leaves.closed());
 }
 
+TEST_F(LoginTest, ApiVersionsIsRejectedBetweenTheHandshakeAndTheToken) {
+    start();
+    auto peer = connect();
+    EXPECT_EQ(handshake(peer, 1).error_code, ErrorCode::none);
+    EXPECT_EQ(peer.call<kafka::ApiVersionsResponse>(kafka::ApiVersionsRequest{}, 0).error_code,
+              ErrorCode::illegal_sasl_state);
+}
+
 TEST_F(LoginTest, AListenerWithoutSaslRejectsTheHandshake) {
     settings_.listeners.front().protocol = config::Protocol::plaintext;
     start();
