@@ -185,6 +185,8 @@ Settings settings_from(const config::ServerProperties& properties) {
     out.consumer_protocol = config::lists_protocol(
         view.broker("group.coordinator.rebalance.protocols").value.value_or(""), "consumer");
     out.groups = group_config(view);
+    out.groups.short_heartbeat_intervals =
+        out.differences.applies(config::Difference::heartbeat_intervals);
     out.transactions = transaction_config(view);
     if (!out.differences.applies(config::Difference::wait_for_coordinator))
         out.transactions.load_timeout_ms = out.transactions.busy_timeout_ms = 0;

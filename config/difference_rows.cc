@@ -133,6 +133,11 @@ constexpr DifferenceRow kDifferenceRows[] = {
          "topic that can't be auto-created because its name is reserved or collides with another",
      .why = "The client fails at once instead of retrying until its timeout",
      .test = "controller/decisions/topics_test.cc::CollideInDotsAndUnderscores"},
+    {.name = "error-messages",
+     .what = "Error messages are worded differently, and some responses have one where Kafka's "
+             "have only the error code",
+     .why = "They name the cause and the remedy, in Moldau's options and commands",
+     .test = "groups/consumer/migration_test.cc::ARefusedUpgradeLeavesTheClassicGroupAlone"},
     {.name = "repeated-topic",
      .what = "A topic or resource that a request names several times appears once in the response",
      .why = "A small request could ask for a huge response",
@@ -179,6 +184,11 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why = "The group would skip records",
      .test = "groups/coordinator_test.cc::ADeletionSparesPositionsOfTheTopicsSuccessor"},
     // ------------------------------------------------------------------------- administration
+    {.name = "new-group-records",
+     .what = "`__consumer_offsets` gets no record of a new classic group until its first rebalance "
+             "ends. Kafka writes one of the empty group",
+     .why = "There is nothing to recover before that",
+     .test = "groups/classic/group_test.cc::ANewGroupWritesNothingBeforeItsFirstAssignment"},
     {.name = "deleted-topics-are-kept",
      .what = "A deleted topic's files stay on disk for `deleted.topic.retention.ms`, and a group "
              "that has offsets only in it stays listed",
@@ -212,9 +222,14 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .test = "metadata/config_test.cc::ADefaultIsDescribedOnlyUnderTheBrokerOptionsOwnName"},
     {.name = "metadata-version",
      .what = "`metadata.version` counts Moldau's own levels, which `kafka-features.sh` shows as "
-             "`UNKNOWN 1` and so on",
+             "`UNKNOWN 1` and so on. `kraft.version` and `eligible.leader.replicas.version` are "
+             "not listed: what they enable is always on",
      .why = "The metadata log has its own format",
      .test = "tests/cluster/controller/test_features.py::test_levels_are_shown_raised_and_lowered"},
+    {.name = "observer-endpoints",
+     .what = "DescribeQuorum lists the endpoints of observers too",
+     .why = "Every node has a controller listener, and the command line shows it",
+     .test = "cli/cluster/quorum_test.cc::IsReadFromItsOnePartition"},
     {.name = "state-limits",
      .what = "Groups, transactional ids and delegation tokens are limited in number and size",
      .why = "Clients can't exhaust a broker's memory",
@@ -267,10 +282,17 @@ constexpr DifferenceRow kDifferenceRows[] = {
          "the groups of Moldau's own clients",
      .test = "tests/cluster/grpc/test_new_groups.py::test_monitors_of_each_release_see_the_group"},
     {.name = "heartbeat-intervals",
+     .id = Difference::heartbeat_intervals,
      .what = "A group member that waits for partitions is given a "
              "[short heartbeat interval](decisions/0038-consumer-groups-apply-then-write.md)",
      .why = "A new member starts reading sooner",
      .test = "groups/consumer/membership_test.cc::AWaitingMemberHeartbeatsSoonAndThenLessOften"},
+    {.name = "first-assignment",
+     .what = "A new pattern is matched during the heartbeat that brings it, and a share group "
+             "without partitions does not wait for its assignment interval. So epochs may be "
+             "higher than on Kafka",
+     .why = "A new group starts reading sooner",
+     .test = "groups/share/group_test.cc::AssignsPartitionsAsSoonAsTheyAreInitialized"},
     {.name = "dead-letters-wait",
      .what = "A record whose [dead letter](groups.md#retries-and-dead-letters) can't be written "
              "waits; Kafka archives it anyway",

@@ -35,6 +35,7 @@ enum class Difference : uint8_t {
     close_when_frozen,
     forward_after_move,
     classic_description,
+    heartbeat_intervals,
 };
 
 /// One intended difference from Kafka that a client can see.

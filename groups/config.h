@@ -28,6 +28,7 @@ struct Config {
     /// Positions that open transactions may hold in one coordinator; beyond it they are refused
     /// with 15, to be tried again when others have ended.
     size_t pending_offsets_max = 100'000;
+    bool short_heartbeat_intervals = true;  // the difference heartbeat-intervals
 };
 
 }  // namespace groups

@@ -17,6 +17,13 @@ TEST_F(GroupTest, ANewDynamicMemberMustComeBackWithItsId) {
     EXPECT_EQ(joined(second).members.size(), 1u);
 }
 
+TEST_F(GroupTest, ANewGroupWritesNothingBeforeItsFirstAssignment) {
+    const auto request = join({.version = 3});
+    pass(3'000);
+    EXPECT_EQ(join_error(request), ErrorCode::none);
+    EXPECT_TRUE(writes.empty());
+}
+
 TEST_F(GroupTest, AnIdThatWasNotUsedInTimeIsForgotten) {
     const auto id = joined(join({})).member_id;
     pass(10'001);

@@ -32,6 +32,7 @@ int32_t Group::next_interval_ms(Entry& entry, Now now) const {
     constexpr int64_t waited_per_interval = 8;
     auto& member = entry.second;
     const int64_t normal = membership().heartbeat_interval_ms;
+    if (!config_->short_heartbeat_intervals) return static_cast<int32_t>(normal);
     int64_t interval = normal;
     if (member.current.state == MemberState::unreleased || awaits_topics(member)) {
         member.waiting_since = std::min(member.waiting_since, now.instant);
