@@ -154,6 +154,14 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why = "Acknowledged records survive the power loss of all nodes",
      .test = "tests/node/produce_test.cc::WhatIsAcknowledgedCountsAtOnce",
      .option = "`write.caching=true`"},
+    {.name = "replication-defaults",
+     .what = "Once a cluster has had three brokers, `default.replication.factor` "
+             "[defaults](durability.md#how-many-replicas-must-be-in-sync) to 3 and "
+             "`min.insync.replicas` to 2. Kafka's defaults are 1",
+     .why = "Acknowledged records survive the loss of a disk",
+     .test = "controller/decisions/shared_defaults_test.cc::"
+             "UnregisteringKeepsTheReplicationDefaults",
+     .option = "setting both to 1"},
     {.name = "disk-reserve",
      .what = "Produce gets KAFKA_STORAGE_ERROR before a disk is full",
      .why = "Groups, deletion and retention keep working",

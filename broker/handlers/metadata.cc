@@ -120,9 +120,23 @@ MetadataResponse answer(const Call& call, const MetadataRequest& request,
     return response;
 }
 
+/// Version 0 has no offline replicas: it leaves them out, and marks their partitions.
+void remove_offline_replicas(MetadataResponse& response) {
+    std::set<int32_t> listed;
+    for (const auto& broker : response.brokers) listed.insert(broker.node_id);
+    const auto is_offline = [&](int32_t id) { return !listed.contains(id); };
+    for (auto& topic : response.topics)
+        for (auto& p : topic.partitions) {
+            std::erase_if(p.isr_nodes, is_offline);
+            if (std::erase_if(p.replica_nodes, is_offline) > 0 && p.error_code == ErrorCode::none)
+                p.error_code = ErrorCode::replica_not_available;
+        }
+}
+
 /// The answer, of which the connection keeps in mind whom it sends the client to.
 MetadataResponse tell(const Call& call, const MetadataRequest& request, const Failures& failures) {
     auto response = answer(call, request, failures);
+    if (call.version == 0) remove_offline_replicas(response);
     if (!call.leader_view) return response;
     std::set<int32_t> leaders;
     for (const auto& topic : response.topics)
