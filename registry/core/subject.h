@@ -32,7 +32,7 @@ std::optional<std::string> qualify(std::string_view text);
 
 /// Whether `scope` is the subject itself, its context, or kGlobalScope.
 bool is_in_scope(std::string_view subject, std::string_view scope);
-/// What all subjects in the scope start with. Others may too.
+/// The prefix of all subjects in the scope. Others may have it too.
 inline std::string_view prefix_of_scope(std::string_view scope) {
     return scope == kGlobalScope ? std::string_view() : scope;
 }
