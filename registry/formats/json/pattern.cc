@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "base/utf8.h"
 #include "registry/formats/json/values.h"
 
@@ -83,7 +85,8 @@ size_t Patterns::max_memory_bytes() const {
 
 void Patterns::compile(Pattern& pattern) {
     pattern.problem = "it is too large, or the schema has too many patterns";
-    if (pattern.text.size() > kMaxPatternBytes) return;
+    if (pattern.text.size() > std::min(kMaxPatternBytes, remaining_text_bytes_)) return;
+    remaining_text_bytes_ -= pattern.text.size();
     auto compiled = base::Regex::compile(to_re2_syntax(pattern.text), {}, budget_);
     if (absl::IsResourceExhausted(compiled.status())) return;
     pattern.problem = shortened(base::to_utf8(base::message(compiled.status())));

@@ -34,7 +34,8 @@ struct Pattern {
     }
 };
 
-/// The patterns of one schema, which share limits on memory and on the time to compile.
+/// The patterns of one schema, which share limits on their text, their memory and the time to
+/// compile them.
 class Patterns {
   public:
     /// `text` must outlive this.
@@ -47,6 +48,7 @@ class Patterns {
     void compile(Pattern& pattern);
 
     std::map<std::string_view, Pattern> patterns_;
+    size_t remaining_text_bytes_ = 64 << 10;
     base::RegexBudget budget_{.compile_us = 250'000, .memory_bytes = 16 << 20};
 };
 

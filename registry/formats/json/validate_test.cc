@@ -122,6 +122,65 @@ TEST(JsonValidation, PatternsShareALimitOnMemory) {
     EXPECT_THAT(violation(schema, "{'p599':'599'}"), HasSubstr("too many patterns"));
 }
 
+TEST(JsonValidation, PatternsShareALimitOnTheirText) {
+    const std::string branch = "{{'pattern':'{0}" + std::string(4000, 'a') + "'}}";
+    EXPECT_THAT(parsed("{'anyOf':[" + repeated(17, branch) + "]}")->warnings(),
+                testing::ElementsAre(HasSubstr("too many patterns")));
+}
+
+TEST(JsonValidation, EverydayPatternsAcceptLongValuesInAnyScript) {
+    const auto check = [](const std::string& pattern, size_t count, std::string_view part) {
+        std::string value;
+        while (count-- > 0) value += part;
+        return violation(parsed("{'pattern':'" + pattern + "'}"), "'" + value + "'");
+    };
+    EXPECT_EQ(check(R"(^[\\p{L} ]{1,100}$)", 10, "Long Name "), "");
+    EXPECT_EQ(check(R"(^[\\p{L} ]{1,255}$)", 255, "茶"), "");
+    EXPECT_THAT(check(R"(^[\\p{L} ]{1,255}$)", 256, "茶"), HasSubstr("does not match"));
+    EXPECT_EQ(check("^[^<>]{1,1000}$", 1000, "λ"), "");
+    EXPECT_EQ(check(R"(^[\\p{L}\\p{N}\\s]*$)", 50'000, "čaj 1"), "");
+    EXPECT_THAT(check("a.{1000}b", 200'000, "a"), HasSubstr("too large for a string of 200000"));
+}
+
+TEST(JsonValidation, ALongListOfCodesIsAccepted) {
+    const SchemaPtr codes =
+        parsed("{'items':{'oneOf':[" + repeated(249, "{{'const':{0}}}") + "]}}");
+    EXPECT_EQ(violation(codes, "[" + repeated(249, "{0}") + "]"), "");
+}
+
+TEST(JsonValidation, EmptyClassesAreThoseOfEcmaScript) {
+    const auto accepts = [](const std::string& pattern, const std::string& value) {
+        return violation(parsed("{'pattern':'" + pattern + "'}"), "'" + value + "'").empty();
+    };
+    EXPECT_TRUE(accepts("^[^]{2}[a-z]$", "\\nλa"));
+    EXPECT_FALSE(accepts("^[^]$", ""));
+    EXPECT_TRUE(accepts("a[]|b", "b"));
+    EXPECT_FALSE(accepts("a[]|b", "a]"));
+    EXPECT_TRUE(accepts("^[a[^]$", "^"));
+    // As in Java, where a schema's author can't have meant an empty class.
+    EXPECT_TRUE(accepts("^[]a]$", "]"));
+    EXPECT_TRUE(accepts("^[^][]+$", "ab"));
+    EXPECT_FALSE(accepts("^[^]]+$", "a]"));
+}
+
+TEST(JsonValidation, AStoredSchemaWithCostlyPatternsLoadsWithoutCompilingThem) {
+    const std::string pattern = repeated(400, "a{{0,1000}}");
+    const SchemaPtr schema = parsed("{'pattern':'" + pattern + "'}", {}, Strictness::Stored);
+    EXPECT_THAT(schema->warnings(), testing::ElementsAre(HasSubstr("it is too large")));
+    EXPECT_EQ(schema->pattern_bytes(), 0U);
+}
+
+TEST(JsonValidation, ATimeLimitEndsARecordWithoutAVerdict) {
+    const std::string numbers = "[" + repeated(2000, "{0}") + "]";
+    const std::string text = '"' + std::string(2000, 'a') + '"';
+    const SchemaPtr schema = parsed("{'not':{'items':{},'pattern':'a.{500}b'}}");
+    for (const std::string& record : {numbers, text}) {
+        base::TimeLimit time([now = 0.0]() mutable { return now += 2; }, 1);
+        EXPECT_EQ(base::message(schema->validate_within(base::as_bytes(record), time)),
+                  "it takes more than 1.0 s of CPU time");
+    }
+}
+
 TEST(JsonValidation, WorkIsBounded) {
     EXPECT_THAT(violation(parsed("{'not':{'$ref':'#'}}"), "1"), HasSubstr("refer to itself"));
     const std::string doubling = "{{'allOf':[{{'$ref':'#/x/{1}'}},{{'$ref':'#/x/{1}'}}]}}";

@@ -158,7 +158,7 @@ def test_a_batch_has_one_limit_on_its_time(brokers: Cluster) -> None:
     schema_id = registry_of(brokers).register("costly-value", json.dumps({"$ref": "#/x/0", "x": [*doubling, {}]}), "JSON")
     value = framed(schema_id, b"1")
     assert topic.produce(batch(value)).error == 0
-    outcome = topic.produce(batch(*[value] * 30_000))
+    outcome = topic.produce(batch(*[value] * 5000))
     assert outcome.error == INVALID_RECORD
     assert "s of CPU time to validate; send smaller batches" in outcome.message
 
