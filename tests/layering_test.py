@@ -86,7 +86,7 @@ def test_grpc_keeps_to_its_place(tmp_path, text):
 @pytest.mark.parametrize("text", ["#include <re2/re2.h>\n", '#include "re2/re2.h"\n', "#include <regex>\n"])
 def test_patterns_have_one_compiler(tmp_path, text):
     assert check(tmp_path, {"base/regex.cc": text}) == []
-    assert len(check(tmp_path, {"groups/a.cc": text})) == 1
+    assert len(check(tmp_path, {"base/a.cc": text})) == 1
 
 
 def test_where_grpc_may_be_used(tmp_path):
