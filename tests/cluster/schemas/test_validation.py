@@ -155,7 +155,8 @@ def test_a_pattern_that_cannot_run_is_not_blamed_on_the_record(brokers: Cluster)
 def test_a_batch_has_one_limit_on_its_time(brokers: Cluster) -> None:
     topic = Topic(brokers, "costly", STRICT)
     doubling = [{"allOf": [{"$ref": f"#/x/{level + 1}"}] * 2} for level in range(15)]
-    schema_id = registry_of(brokers).register("costly-value", json.dumps({"$ref": "#/x/0", "x": [*doubling, {}]}), "JSON")
+    schema = json.dumps({"$ref": "#/x/0", "x": [*doubling, {}]})
+    schema_id = registry_of(brokers).register("costly-value", schema, "JSON")
     value = framed(schema_id, b"1")
     assert topic.produce(batch(value)).error == 0
     outcome = topic.produce(batch(*[value] * 5000))
