@@ -3,8 +3,8 @@
     python3 -m tools.test [--sanitize address|thread] [--only GROUP]... [--without GROUP]... [--no-skips] [NAME...]
 
 Groups: layering (who includes whom), unit and sim (the programs that ctest knows, by label), cli
-(tests/cluster, on real processes), clients (tests/clients), programs (tests/programs), twin
-(tests/twin), deploy (tests/deploy), released (tests/released).
+(tests/cluster, on real processes), clients (tests/clients), programs (tests/programs), conformance
+(tests/conformance), twin (tests/twin), deploy (tests/deploy), released (tests/released).
 Under the address sanitizer only unit and sim; under the
 thread sanitizer only the programs of unit that start threads.
 The last line is "N passed, N failed, N skipped", after the names of what failed or was skipped.
@@ -51,6 +51,7 @@ GROUPS = {
     "cli": "moldau_process_programs",
     "clients": "moldau_process_programs",
     "programs": "moldau_process_programs",
+    "conformance": "moldau_process_programs",
     "twin": "moldau_process_programs",
     "deploy": "moldau_process_programs",
     "released": "moldau_process_programs",

@@ -4,6 +4,7 @@ import concurrent.futures
 from collections.abc import Callable, Sequence
 
 from tests.clients.run import CLIENTS
+from tests.conformance import suite
 from tests.deploy import manifests
 from tests.harness.apache_kafka import install_kafka
 from tests.programs import avro_library, flink, supervisor
@@ -16,6 +17,7 @@ INSTALLERS: dict[str, dict[str, Callable[[], object]]] = {
     "cli": {"Apache Kafka": install_kafka, "confluent-kafka": LIBRARIES["librdkafka"].install,
             "the Python client's dependencies": python_client.install_dependencies},
     "programs": {"Streams and Connect": supervisor.install, "Flink": flink.install, "Avro": avro_library.install},
+    "conformance": {"Kafka's tests": suite.install},
     "twin": {name: library.install for name, library in LIBRARIES.items()},
     "deploy": {"kubectl and helm": manifests.install_tools, "the manifests' schemas": manifests.install_programs,
                "Testcontainers": manifests.install_testcontainers},
