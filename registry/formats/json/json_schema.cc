@@ -30,9 +30,16 @@ class JsonSchema final : public Schema {
     std::string normalized_text() const override { return print(KeyOrder::Sorted); }
     std::vector<std::string> warnings() const override { return json_schema::warnings_of(*graph_); }
 
+    size_t pattern_bytes() const override { return graph_->patterns.max_memory_bytes(); }
+
     base::Status validate(base::View payload) const override {
+        base::TimeLimit none;
+        return validate_within(payload, none);
+    }
+
+    base::Status validate_within(base::View payload, base::TimeLimit& time) const override {
         ASSIGN_OR_RETURN(const OrderedJson record, parse_json_record(base::as_text(payload)));
-        return json_schema::validate_record(root(), record, payload.size());
+        return json_schema::validate_record(root(), record, payload.size(), time);
     }
 
     base::Result<std::string> record_name(base::View) const override {

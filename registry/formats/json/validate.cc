@@ -9,9 +9,9 @@
 namespace registry::json_schema {
 namespace {
 
-constexpr uint64_t kStepsPerRecord = 20'000;
-constexpr uint64_t kStepsPerRecordByte = 16;
-constexpr uint64_t kMaxRecordSteps = 8'000'000;
+/// These stop a schema whose work grows exponentially. A broker also limits the time of a batch.
+constexpr uint64_t kStepsPerRecord = 250'000;
+constexpr uint64_t kStepsPerRecordByte = 256;
 /// Each level of a record may pass through references and combinators.
 constexpr size_t kMaxValidationDepth = 4 * kMaxRecordDepth;
 
@@ -44,7 +44,7 @@ void mark(Evaluated& evaluated, size_t position) {
 
 class Validator {
   public:
-    explicit Validator(uint64_t steps) : steps_(steps), budget_(steps) {}
+    Validator(uint64_t steps, base::TimeLimit& time) : steps_(steps), budget_(steps, &time) {}
 
     base::Status run(const Node& root, const OrderedJson& record) {
         const bool valid = check(root, record);
@@ -157,10 +157,19 @@ class Validator {
     }
 
     bool matches(const Pattern& pattern, std::string_view text) {
-        if (pattern.usable()) return spend(pattern.steps_to_match(text)) && pattern.matches(text);
-        return error_.ok() && stop(base::precondition(fmt::format(
-                                  "the record can't be checked: {}; simplify it in the schema",
-                                  pattern.explanation())));
+        if (!spend(steps_for(text))) return false;
+        if (!pattern.usable()) return stop_at_pattern(pattern.explanation());
+        const uint64_t worst_case = pattern.steps_to_match(text);
+        if (worst_case > Pattern::kMaxStepsToMatch)
+            return stop_at_pattern(
+                fmt::format("the pattern {} is too large for a string of {} bytes",
+                            quoted_name(pattern.text), text.size()));
+        return budget_.has_time_for(worst_case) ? pattern.matches(text) : stop(budget_.error());
+    }
+
+    bool stop_at_pattern(const std::string& problem) {
+        return stop(base::precondition(
+            fmt::format("the record can't be checked: {}; simplify it in the schema", problem)));
     }
 
     bool check_number(const NumberRules& rules, const OrderedJson& value) {
@@ -305,10 +314,11 @@ class Validator {
 
     bool spend(uint64_t steps) {
         if (!error_.ok()) return false;
-        return budget_.spend(steps) ||
-               stop(base::exhausted(fmt::format("checking the record takes more than {} steps; "
-                                                "simplify the schema's combinators and patterns",
-                                                steps_)));
+        if (budget_.spend(steps)) return true;
+        if (budget_.is_out_of_time()) return stop(budget_.error());
+        return stop(base::exhausted(fmt::format(
+            "checking the record takes more than {} steps; simplify the schema's combinators",
+            steps_)));
     }
 
     bool spend_on_key(const std::string& key) { return spend(key.size() / 8); }
@@ -336,9 +346,10 @@ class Validator {
 
 }  // namespace
 
-base::Status validate_record(const Node& root, const OrderedJson& record, size_t record_bytes) {
+base::Status validate_record(const Node& root, const OrderedJson& record, size_t record_bytes,
+                             base::TimeLimit& time) {
     const uint64_t steps = kStepsPerRecord + kStepsPerRecordByte * record_bytes;
-    return Validator(std::min(steps, kMaxRecordSteps)).run(root, record);
+    return Validator(steps, time).run(root, record);
 }
 
 }  // namespace registry::json_schema
