@@ -110,7 +110,7 @@ def parse_exemptions(page: str) -> list[Exemption]:
 
 
 class Verdict(NamedTuple):
-    outcome: str  # ok, named, worse or unknown
+    outcome: str  # ok, varies, named, worse or unknown
     worse_in: list[str]
 
     @property
@@ -118,12 +118,18 @@ class Verdict(NamedTuple):
         return self.outcome in ("worse", UNKNOWN)
 
 
-def judge(cell: Cell, moldau: Seen, kafka: Seen, exemptions: Iterable[Exemption], timed: bool = True) -> Verdict:
-    """timed: whether pauses are compared."""
+def judge(cell: Cell, moldau: Seen, kafka: Seen, exemptions: Iterable[Exemption], timed: bool = True,
+          earlier: Iterable[Seen] = ()) -> Verdict:
+    """timed: whether pauses are compared. earlier: the outcomes of other runs on Kafka."""
+    def worse_than(other: Seen) -> list[str]:
+        return [measure for measure in worse_in(cell, moldau, other) if timed or measure != "pause"]
+
     if UNKNOWN in (moldau.state, kafka.state):
         return Verdict(UNKNOWN, [])
-    worse = [measure for measure in worse_in(cell, moldau, kafka) if timed or measure != "pause"]
+    worse = worse_than(kafka)
     if not worse:
         return Verdict("ok", [])
+    if not all(map(worse_than, earlier)):
+        return Verdict("varies", worse)
     named = all(any(exemption.covers(cell, measure) for exemption in exemptions) for measure in worse)
     return Verdict("named" if named else "worse", worse)

@@ -10,8 +10,9 @@ from tests.twin.cells import COUNTS, UNKNOWN, Cell, Seen, Verdict
 
 LEGEND = """Each cell has the longest pause in seconds, on Moldau/on Kafka, and what else the application saw:
 e errors, l lost records, d doubled records, r rebalances, H hung, C crashed.
-! worse on Moldau   * worse, and named in docs/compatibility.md   ? unknown   - the client has no such role"""
-MARKS = {"ok": "", "named": "*", "worse": "!", UNKNOWN: ""}
+! worse on Moldau   * worse, and named in docs/compatibility.md   ~ no worse than an earlier run on Kafka
+? unknown   - the client has no such role"""
+MARKS = {"ok": "", "varies": "~", "named": "*", "worse": "!", UNKNOWN: ""}
 
 
 class Comparison(NamedTuple):
@@ -58,7 +59,8 @@ def details(comparisons: Mapping[Cell, Comparison]) -> Iterator[str]:
 
 def summary(comparisons: Mapping[Cell, Comparison]) -> str:
     outcomes = collections.Counter(comparison.verdict.outcome for comparison in comparisons.values())
-    return (f"{len(comparisons)} cells: {outcomes['ok']} no worse than Kafka, {outcomes['named']} worse and named, "
+    return (f"{len(comparisons)} cells: {outcomes['ok']} no worse than Kafka, "
+            f"{outcomes['varies']} no worse than an earlier run on it, {outcomes['named']} worse and named, "
             f"{outcomes['worse']} worse, {outcomes[UNKNOWN]} unknown")
 
 

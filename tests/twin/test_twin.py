@@ -43,19 +43,34 @@ def test_no_application_fares_worse_than_on_kafka(clients, tmp_path, event):
                              cwd=ROOT, capture_output=True, text=True, check=False, timeout=900)
     assert process.stdout, process.stderr
     cells = json.loads(process.stdout)
-    assert [cell for cell in cells if cell["outcome"] not in ("ok", "named")] == [], process.stderr
+    assert [cell for cell in cells if cell["outcome"] not in ("ok", "varies", "named")] == [], process.stderr
     assert len(cells) == len(all_cells({event: SHORT_EVENTS[event]}))
     assert process.returncode == 0
 
 
 def test_kafka_is_recorded_for_every_cell():
-    assert {cell for cell, seen in recording.read().items() if seen.state != UNKNOWN} == all_cells(EVENTS)
+    assert recording.read().keys() == all_cells(EVENTS)
 
 
 def test_a_recording_reads_back():
-    results = {Cell("frozen", "java", HEALTHY, "acks=0"): QUIET,
-               Cell("killed", "sarama", AFFECTED, "group"): Seen("hung", 1, 2, 3, 4, 15.2, "the first error")}
+    results = {Cell("frozen", "java", HEALTHY, "acks=0"): [QUIET],
+               Cell("killed", "sarama", AFFECTED, "group"): [Seen("hung", 1, 2, 3, 4, 15.2, "the first error"), QUIET]}
     assert recording.parse(recording.render(results, "4.4.0")) == results
+
+
+def test_a_recording_keeps_the_last_three_different_outcomes():
+    cell, outcomes = Cell("killed", "java", AFFECTED, "group"), {}
+    for seen in [*(Seen("running", pause=pause) for pause in (1, 2, 3, 4, 3.2)), Seen()]:
+        outcomes = recording.merged(outcomes, {cell: seen})
+    assert [seen.pause for seen in outcomes[cell]] == [3.2, 4, 2]
+
+
+def test_one_earlier_run_on_kafka_must_be_as_bad_in_every_measure():
+    def outcome(*earlier):
+        return judge(Cell("killed", "java", HEALTHY, "group"), Seen("running", errors=1, rebalances=1), QUIET, [],
+                     earlier=earlier).outcome
+    assert outcome(Seen("running", errors=1), Seen("running", rebalances=1)) == "worse"
+    assert outcome(QUIET, Seen("running", errors=1, rebalances=1)) == "varies"
 
 
 @pytest.mark.parametrize("traffic, role, moldau, kafka, worse_in", [

@@ -112,13 +112,14 @@ class Run:
         return results
 
     def compare(self, name: str, event: Event) -> dict[Cell, tables.Comparison]:
-        results = {"kafka": recording.read()}
+        recorded = recording.read()
+        results = {"kafka": {cell: outcomes[0] for cell, outcomes in recorded.items()}}
         results |= {system: self.trial(name, event, system) for system in self.options.systems}
         exemptions = parse_exemptions((ROOT / "docs/compatibility.md").read_text(encoding="utf-8"))
         comparisons = {}
         for cell, moldau in results["moldau"].items():
             kafka = results["kafka"].get(cell, Seen(note="not recorded: run ./dev twin --only kafka"))
-            verdict = judge(cell, moldau, kafka, exemptions, timed=not self.options.short)
+            verdict = judge(cell, moldau, kafka, exemptions, not self.options.short, recorded.get(cell, ()))
             comparisons[cell] = tables.Comparison(moldau, kafka, verdict)
         return comparisons
 
