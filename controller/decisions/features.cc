@@ -154,7 +154,7 @@ std::optional<Error> refused_update(const State& state, const std::vector<Quorum
         return refused("eligible leader replicas are always on, so " + update.feature + " is 1");
     }
     if (!known.contains(update.feature))
-        return refused(update.feature.substr(0, 100) + ": Moldau does not support this feature");
+        return refused(update.feature.substr(0, 100) + ": Moldau does not support this feature.");
     if (kind < upgrade || kind > unsafe_downgrade)
         return Error{ErrorCode::invalid_request, "unknown upgrade type"};
     if (auto error = too_old("node " + std::to_string(state.self.value), known, update))
