@@ -12,7 +12,6 @@
 #include "absl/strings/escaping.h"
 #include "cli/terminal/output.h"
 #include "registry/formats/json_text.h"
-#include "registry/formats/schema.h"
 
 namespace cli {
 namespace {
@@ -98,12 +97,7 @@ base::Result<std::optional<std::string>> part_field(std::string_view line, const
     if (!is_json) return bytes_field(object, name);
     // Parsed again to keep the order of keys and all digits of numbers, and with a limit on
     // nesting, because printing is recursive.
-    const registry::JsonOptions options{
-        .max_depth = registry::kMaxRecordDepth + 1,
-        .max_nodes = line.size(),
-        .real_as_text = [](std::string_view literal) { return std::string(literal); },
-        .reject_repeated_keys = true};
-    ASSIGN_OR_RETURN(const auto ordered, registry::parse_json(line, options));
+    ASSIGN_OR_RETURN(const auto ordered, registry::parse_input_record(line));
     std::string text;
     registry::append_json(text, ordered.at(name));
     return std::optional(std::move(text));
