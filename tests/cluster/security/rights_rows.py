@@ -209,6 +209,10 @@ def config_rows(topic: Topic) -> list[KafkaRow]:
         rows += [KafkaRow("DescribeConfigs", 1, f"describe_configs {resource}", (resources, i8(0)), "i["),
                  KafkaRow("AlterConfigs", 0, f"alter_configs {resource}", (resources, i8(1)), "i["),
                  KafkaRow("IncrementalAlterConfigs", 0, f"alter_configs {resource}", (resources, i8(1)), "i[")]
+    route = {"errors.deadletterqueue.topic.name": topic.name, "errors.deadletterqueue.copy.record.enable": "true"}
+    for api, operation in (("AlterConfigs", ()), ("IncrementalAlterConfigs", (i8(0),))):
+        resources = [(i8(32), GROUP, [(name, *operation, value) for name, value in route.items()])]
+        rows.append(KafkaRow(api, 0, "write topic, read group", (resources, i8(1)), "i["))
     return [*rows, KafkaRow("ListConfigResources", 1, "describe_configs cluster", ([],), "i")]
 
 
