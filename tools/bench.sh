@@ -21,7 +21,8 @@ run) exec /usr/bin/python3 -m bench.suite.run "$@" ;;
 cluster) exec /usr/bin/python3 -m bench.suite.run --only events --only large --only failover "$@" ;;
 partitions | transactions) exec /usr/bin/python3 -m bench.suite.run --only "$wanted" "$@" ;;
 esac
-for module in broker.scale broker.schemas clients.client clients.client_failover clients.python_producer controller.controller \
+for module in broker.noisy_neighbor broker.scale broker.schemas clients.client \
+    clients.client_failover clients.python_producer controller.controller \
     groups.groups replication.failover replication.link replication.profile_leader replication.small_batches \
     replication.slow_disk security.security storage.compaction; do
     [[ $wanted != "${module#*.}" ]] || exec /usr/bin/python3 -m "bench.$module" "$@"
