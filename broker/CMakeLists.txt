@@ -85,7 +85,7 @@ moldau_library(broker
         replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
         rpc/consumer_member.cc rpc/donors.cc rpc/member_broker.cc rpc/share_member.cc
         settings.cc
-    APART ${console_files}
+    APART ${console_files} network/request_limits.cc
     DEPS
         kafka_client link_sync links schema_remote
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc

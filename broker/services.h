@@ -58,7 +58,7 @@ struct Services {
     SchemaValidator* schema_validator = nullptr;  // likewise
     SchemaRegistry* schema_registry = nullptr;    // likewise
     ProduceForwarding* produce_forwarding = nullptr;  // likewise
-    FairWorker* pattern_worker = nullptr;             // likewise; runs clients' patterns
+    FairWorker* request_worker = nullptr;             // likewise; runs the costly parts of requests
 };
 
 }  // namespace broker

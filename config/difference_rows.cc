@@ -242,6 +242,12 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "Groups, transactional ids and delegation tokens are limited in number and size",
      .why = "Clients can't exhaust a broker's memory",
      .test = "transactions/transactions_test.cc::IdsRecordsAndWaitingRequestsAreBounded"},
+    {.name = "request-limits",
+     .id = Difference::request_limits,
+     .what = "A request with [far more entries](security.md#costly-requests) than the cluster has "
+             "partitions, or with many repeated ones, closes its connection",
+     .why = "One request can't stall other clients or exhaust the broker's memory",
+     .test = "tests/cluster/protocol/test_costly_requests.py::test_too_many_entries"},
     // ------------------------------------------------------------------------------- security
     {.name = "connection-limits",
      .what = "Above `max.connections` a connection is refused instead of queued. Overrides take "

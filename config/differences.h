@@ -36,6 +36,7 @@ enum class Difference : uint8_t {
     forward_after_move,
     classic_description,
     heartbeat_intervals,
+    request_limits,
 };
 
 /// One intended difference from Kafka that a client can see.

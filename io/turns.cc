@@ -14,6 +14,12 @@ constexpr std::chrono::milliseconds turn_resolution{1};
 constexpr std::chrono::microseconds wake_up_cpu{30};
 
 thread_local LongestTurn threads_longest_turn;
+thread_local const TurnClock* threads_clock = nullptr;
+
+std::chrono::nanoseconds thread_cpu() {
+    return std::chrono::duration_cast<std::chrono::nanoseconds>(
+        std::chrono::duration<double>(thread_cpu_seconds()));
+}
 
 std::chrono::minutes minute_of(LongestTurn::Time time) {
     return std::chrono::floor<std::chrono::minutes>(time.time_since_epoch());
@@ -39,7 +45,12 @@ TurnTime LongestTurn::at(Time now) const {
     return longest;
 }
 
+TurnClock::~TurnClock() {
+    if (threads_clock == this) threads_clock = nullptr;
+}
+
 void TurnClock::resume() {
+    threads_clock = this;
     resumed_at_ = turn_start_ = std::chrono::steady_clock::now();
     busy_ += wake_up_cpu;
     if (busy_ >= turn_resolution) read_cpu();
@@ -58,8 +69,16 @@ void TurnClock::end_turn() {
 
 void TurnClock::read_cpu() {
     busy_ = {};
-    cpu_ = std::chrono::duration_cast<std::chrono::nanoseconds>(
-        std::chrono::duration<double>(thread_cpu_seconds()));
+    cpu_ = thread_cpu();
+}
+
+bool TurnClock::turn_exceeds(std::chrono::nanoseconds cpu) const {
+    return std::chrono::steady_clock::now() - turn_start_ > cpu && thread_cpu() - cpu_ > cpu;
+}
+
+bool is_turn_used_up() {
+    constexpr std::chrono::milliseconds turn_budget{10};
+    return threads_clock != nullptr && threads_clock->turn_exceeds(turn_budget);
 }
 
 TurnTime longest_turn() { return threads_longest_turn.at(std::chrono::steady_clock::now()); }

@@ -32,12 +32,17 @@ class LongestTurn {
 /// thread's CPU clock (a system call) about once for each millisecond of work.
 class TurnClock {
   public:
+    ~TurnClock();
+
     /// The loop has waited for events, and the next turn begins.
     void resume();
     /// One turn ends, and the next begins.
     void end_turn();
     /// From resume() to the end of the last turn.
     std::chrono::nanoseconds since_resumed() const { return turn_start_ - resumed_at_; }
+
+    /// Makes a system call only if the current turn has lasted that long.
+    bool turn_exceeds(std::chrono::nanoseconds cpu) const;
 
   private:
     void read_cpu();
@@ -51,5 +56,9 @@ class TurnClock {
 
 /// The calling thread's longest recent turn. Turns under a millisecond count as 0.
 TurnTime longest_turn();
+
+/// Whether the calling thread's current turn has used 10 ms of CPU time, so that work which can
+/// wait should be left to a later one. Always false outside an event loop.
+bool is_turn_used_up();
 
 }  // namespace io

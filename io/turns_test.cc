@@ -4,6 +4,7 @@
 
 #include <thread>
 
+#include "io/process.h"
 #include "io/run_on.h"
 
 namespace io {
@@ -30,6 +31,23 @@ TEST(LongestTurn, AShardTimesWhatIsPostedToIt) {
     const TurnTime turn = run_on(shards->at(0), longest_turn);
     EXPECT_GE(turn.elapsed, blocked);
     EXPECT_LT(turn.cpu, turn.elapsed);
+}
+
+TEST(Turn, IsUsedUpByCpuTimeOnly) {
+    const auto shards = Shards::start(1, 0);
+    const auto work = [] {
+        const double until = thread_cpu_seconds() + 0.011;
+        while (thread_cpu_seconds() < until) {
+        }
+        return is_turn_used_up();
+    };
+    const auto sleep = [] {
+        std::this_thread::sleep_for(std::chrono::milliseconds(20));
+        return is_turn_used_up();
+    };
+    EXPECT_TRUE(run_on(shards->at(0), work));
+    EXPECT_FALSE(run_on(shards->at(0), sleep));
+    EXPECT_FALSE(work()) << "this thread has no event loop";
 }
 
 }  // namespace

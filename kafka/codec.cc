@@ -61,11 +61,11 @@ uint32_t Reader::long_varint() {
 }
 
 bool Reader::charge(size_t bytes) {
-    if (bytes > budget_) [[unlikely]] {
+    if (bytes > budget_.bytes - used_.bytes) [[unlikely]] {
         fail("over the memory budget of the message");
         return false;
     }
-    budget_ -= bytes;
+    used_.bytes += bytes;
     return true;
 }
 
@@ -73,6 +73,12 @@ bool Reader::admit(size_t n, size_t element_size) {
     if (failed_) return false;
     if (n > in_.size()) [[unlikely]] {  // each element takes a byte or more
         fail(absl::StrCat("truncated: ", n, " elements in ", in_.size(), " bytes"));
+        return false;
+    }
+    if (element_size > 1) used_.entries += n;
+    if (used_.entries > budget_.entries) [[unlikely]] {
+        fail(absl::StrCat("the message has more than ", budget_.entries,
+                          " entries; split it into smaller ones"));
         return false;
     }
     return charge(n * element_size);

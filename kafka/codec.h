@@ -213,7 +213,7 @@ inline constexpr uint32_t max_tags = 256;
 class Reader {
   public:
     Reader(base::View in, Version version, bool flexible, Budget budget)
-        : in_(in), version_(version), flexible_(flexible), budget_(budget.bytes) {}
+        : in_(in), version_(version), flexible_(flexible), budget_(budget) {}
 
     template <class T>
     [[gnu::noinline]] void object(T& m) {
@@ -361,7 +361,8 @@ class Reader {
     Version version_;
     bool flexible_;
     bool failed_ = false;
-    size_t budget_;
+    const Budget budget_;
+    Budget used_{.bytes = 0, .entries = 0};
     int64_t tag_ = no_tag;  // of the tagged field that is looked for in the present object
     std::string path_;
     std::string why_;

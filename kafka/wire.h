@@ -13,6 +13,7 @@
 #pragma once
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -100,6 +101,8 @@ struct Budget {
     static constexpr size_t cap = 64 << 20;    // what no message may exceed
 
     size_t bytes = cap;
+    /// The elements of all arrays together, except those of one byte each.
+    size_t entries = std::numeric_limits<size_t>::max();
 
     static constexpr Budget of_frame(size_t frame_size) {
         const size_t by_size = frame_size < cap / factor ? floor + frame_size * factor : cap;

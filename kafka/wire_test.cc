@@ -247,6 +247,14 @@ TEST(Wire, ChargesDecodedSizesToTheBudget) {
               "topics: over the memory budget of the message");
 }
 
+TEST(Wire, CountsTheEntriesOfAllArrays) {
+    const std::string three = "00000002 0000 00000001 00000007 0000 00000000 00000000";
+    EXPECT_EQ(refusal(three, 0, {.entries = 3}), "ok");
+    EXPECT_EQ(refusal(three, 0, {.entries = 2}),
+              "topics[0].parts: the message has more than 2 entries; split it into smaller "
+              "ones");
+}
+
 TEST(Wire, RefusesToTakeFarMoreMemoryThanTheFrame) {
     base::Bytes in = bytes("818008");  // 131,072 elements of 3 bytes that decode to 56
     for (int i = 0; i < 131072; ++i)

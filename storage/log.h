@@ -115,6 +115,22 @@ struct TimestampOffset {
     base::LeaderEpoch epoch = -1;
 };
 
+/// The search for a timestamp in one batch. It may run on any thread.
+struct TimestampSearch {
+    FileSlice batch;
+    base::TimestampMs target = -1;
+    base::Offset start = 0;
+    base::Offset limit = 0;
+
+    static constexpr size_t max_inline_bytes = size_t{4} << 20;
+    /// More than the largest batch that is ever accepted could decompress to.
+    static constexpr size_t max_bytes = size_t{1} << 30;
+    /// kResourceExhausted if the records decompress to more than `max_record_bytes`.
+    base::Result<std::optional<TimestampOffset>> run(size_t max_record_bytes = max_bytes) const;
+};
+/// Searches that would take too long for a shard. The first that finds a record has the answer.
+using PostponedSearches = std::vector<TimestampSearch>;
+
 /// Where a leader epoch ends in this log (KIP-101): see Log::end_of_epoch.
 struct EpochEnd {
     base::LeaderEpoch epoch = -1;
@@ -222,12 +238,14 @@ class Log {
     /// KIP-101. Epoch -1: unknown (above all, or no lineage).
     virtual EpochEnd end_of_epoch(base::LeaderEpoch) const = 0;
 
-    /// First record with a timestamp at or past `target`, below `limit`.
+    /// First record with a timestamp at or past `target`, below `limit`. With `postponed`, large
+    /// batches are left to the caller, and the result counts only if none of them has a record.
     virtual base::Result<std::optional<TimestampOffset>> find_timestamp(
-        base::TimestampMs target, base::Offset limit) const = 0;
-    /// The record with the largest timestamp below `limit` (ListOffsets -3).
+        base::TimestampMs target, base::Offset limit,
+        PostponedSearches* postponed = nullptr) const = 0;
+    /// The same for the record with the largest timestamp below `limit` (ListOffsets -3).
     virtual base::Result<std::optional<TimestampOffset>> max_timestamp(
-        base::Offset limit) const = 0;
+        base::Offset limit, PostponedSearches* postponed = nullptr) const = 0;
 
     /// Removes segments that retention by time, by size or by log start no longer wants, none at or
     /// past `limit` (the high watermark). Returns how many went. `now`, here and of maintain(),

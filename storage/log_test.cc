@@ -377,6 +377,35 @@ TEST_F(LogTest, FindsRecordsByTimestampInsideCompressedBatches) {
     EXPECT_EQ((*log->max_timestamp(15))->offset, 14);
 }
 
+TEST_F(LogTest, PostponesTheSearchInABatchThatDecompressesToMuch) {
+    open();
+    const base::Bytes value(TimestampSearch::max_inline_bytes);
+    for (const base::TimestampMs first : {now, now + 10}) {
+        kafka::BatchBuilder builder({.compression = {kafka::Codec::zstd}});
+        builder.add({.timestamp = first + 1, .value = value});
+        builder.add({.timestamp = first, .value = base::View()});
+        ASSERT_TRUE(append(std::move(builder).build()).ok());
+    }
+    ASSERT_TRUE(append(batch(now + 20, 1)).ok());
+    // The offset that each postponed search finds, and last the direct result; -1 for none.
+    const auto offsets = [this](base::TimestampMs target) {
+        PostponedSearches postponed;
+        const auto direct = log->find_timestamp(target, log->end(), &postponed).value();
+        std::vector<base::Offset> found;
+        for (const auto& search : postponed)
+            found.push_back(search.run().value().value_or(TimestampOffset()).offset);
+        found.push_back(direct.value_or(TimestampOffset()).offset);
+        return found;
+    };
+    using Offsets = std::vector<base::Offset>;
+    EXPECT_EQ(offsets(now + 1), (Offsets{0, -1}));
+    EXPECT_EQ(offsets(now + 12), (Offsets{4}));
+    ASSERT_TRUE(log->advance_start(1).ok());
+    EXPECT_EQ(offsets(now + 1), (Offsets{-1, 2, -1}));
+    ASSERT_TRUE(log->advance_start(3).ok());
+    EXPECT_EQ(offsets(now + 11), (Offsets{-1, 4}));
+}
+
 TEST_F(LogTest, NothingWorksAfterClose) {
     open();
     append_many(2);

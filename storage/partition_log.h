@@ -48,9 +48,11 @@ class PartitionLog final : public Log {
     base::Status begin_epoch(base::LeaderEpoch) override;
     EpochEnd end_of_epoch(base::LeaderEpoch) const override;
 
-    base::Result<std::optional<TimestampOffset>> find_timestamp(base::TimestampMs target,
-                                                                base::Offset limit) const override;
-    base::Result<std::optional<TimestampOffset>> max_timestamp(base::Offset limit) const override;
+    base::Result<std::optional<TimestampOffset>> find_timestamp(
+        base::TimestampMs target, base::Offset limit,
+        PostponedSearches* postponed = nullptr) const override;
+    base::Result<std::optional<TimestampOffset>> max_timestamp(
+        base::Offset limit, PostponedSearches* postponed = nullptr) const override;
 
     base::Result<size_t> apply_retention(base::Offset limit, base::TimestampMs now) override;
     base::Result<size_t> remove_deleted(base::Offset limit, base::TimestampMs now) override;
@@ -185,8 +187,9 @@ class PartitionLog final : public Log {
     std::string describe(const Retention&, base::TimestampMs now) const;
     base::Status remove_segments(size_t count, base::TimestampMs now);
 
-    base::Result<std::optional<TimestampOffset>> find_in(const Segment&, base::TimestampMs target,
-                                                         base::Offset limit) const;
+    /// Returns whether the search is over.
+    base::Result<bool> find_in(const Segment&, base::TimestampMs target, base::Offset limit,
+                               PostponedSearches*, std::optional<TimestampOffset>& found) const;
     base::Result<base::TimestampMs> newest_in(const Segment&, base::Offset limit) const;
 
     Place place_;

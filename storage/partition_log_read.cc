@@ -10,33 +10,41 @@ namespace storage {
 
 namespace {
 
-/// More than the largest batch that is ever accepted could unpack to in earnest.
-constexpr size_t most_unpacked_bytes = size_t{1} << 30;
-
-/// Calls `see` for each record of the batch until it returns false.
+/// Calls `see` with each record of the batch and its leader epoch, until it returns false.
+/// kResourceExhausted if the records decompress to more than `max_record_bytes`.
 template <class See>
-base::Status each_record(const Segment& segment, const Scan& at, See see) {
-    ASSIGN_OR_RETURN(const base::Bytes bytes,
-                     read_batch(*segment.file(), at.position(), at.size()));
+base::Status each_record(const FileSlice& at, size_t max_record_bytes, See see) {
+    ASSIGN_OR_RETURN(const base::Bytes bytes, read_batch(*at.file, at.position, at.size));
     const kafka::BatchView batch(bytes);
     const auto where = [&] {
-        return segment.file()->path() + " at byte " + std::to_string(at.position()) + ": ";
+        return at.file->path() + " at byte " + std::to_string(at.position) + ": ";
     };
     const auto codec = batch.codec();
     if (!codec) return base::data_loss(where() + "unknown codec");
     kafka::Decompressed unpacked;
     base::View records = batch.records();
     if (batch.compressed()) {
-        auto done = kafka::decompress(*codec, records, most_unpacked_bytes);
+        auto done = kafka::decompress(*codec, records, max_record_bytes);
+        if (absl::IsResourceExhausted(done.status())) return done.status();
         if (!done.ok()) return base::data_loss(where() + base::message(done.status()));
         unpacked = *std::move(done);
         records = unpacked.bytes();
     }
     kafka::RecordReader reader(batch, records);
     while (reader.next()) {
-        if (!see(reader.record())) return base::ok();
+        if (!see(reader.record(), batch.leader_epoch())) return base::ok();
     }
     return reader.ok() ? base::ok() : base::data_loss(where() + std::string(reader.error()));
+}
+
+FileSlice slice_of(const Segment& segment, const Scan& at) {
+    return {segment.file(), at.position(), at.size()};
+}
+
+template <class See>
+base::Status each_record(const Segment& segment, const Scan& at, See see) {
+    return each_record(slice_of(segment, at), TimestampSearch::max_bytes,
+                       [&](const kafka::Record& record, base::LeaderEpoch) { return see(record); });
 }
 
 /// More records than there are offsets before `from`: one of them is there or later.
@@ -119,40 +127,57 @@ NextRecord PartitionLog::find_record(base::Offset from, base::Offset limit) cons
     return {last, false};
 }
 
+base::Result<std::optional<TimestampOffset>> TimestampSearch::run(size_t max_record_bytes) const {
+    if (batch.size > max_record_bytes) return base::exhausted("the batch is too large");
+    std::optional<TimestampOffset> found;
+    RETURN_IF_ERROR(each_record(
+        batch, max_record_bytes, [&](const kafka::Record& record, base::LeaderEpoch epoch) {
+            if (record.offset >= limit) return false;
+            if (record.offset < start || record.timestamp < target) return true;
+            found = TimestampOffset{record.timestamp, record.offset, epoch};
+            return false;
+        }));
+    return found;
+}
+
 base::Result<std::optional<TimestampOffset>> PartitionLog::find_timestamp(
-    base::TimestampMs target, base::Offset limit) const {
+    base::TimestampMs target, base::Offset limit, PostponedSearches* postponed) const {
     limit = std::min(limit, end());
+    std::optional<TimestampOffset> found;
     for (const auto& s : segments_) {
         if (s->base() >= limit) break;
         if (s->newest() < target || s->end() <= start_) continue;
-        ASSIGN_OR_RETURN(const auto found, find_in(*s, target, limit));
-        if (found) return found;
+        ASSIGN_OR_RETURN(const bool is_over, find_in(*s, target, limit, postponed, found));
+        if (is_over) break;
     }
-    return std::optional<TimestampOffset>();
+    return found;
 }
 
-base::Result<std::optional<TimestampOffset>> PartitionLog::find_in(const Segment& segment,
-                                                                   base::TimestampMs target,
-                                                                   base::Offset limit) const {
-    std::optional<TimestampOffset> found;
+base::Result<bool> PartitionLog::find_in(const Segment& segment, base::TimestampMs target,
+                                         base::Offset limit, PostponedSearches* postponed,
+                                         std::optional<TimestampOffset>& found) const {
     ASSIGN_OR_RETURN(const uint64_t from, segment.search_from(target));
     Scan scan(*segment.file(), from, segment.bytes(), Scan::Depth::headers);
     while (!found) {
         ASSIGN_OR_RETURN(const bool more, scan.next());
         const auto& header = scan.header();
-        if (!more || header.base_offset() >= limit) break;
+        if (!more || header.base_offset() >= limit) return false;
         if (header.max_timestamp() < target || header.next_offset() <= start_) continue;
-        RETURN_IF_ERROR(each_record(segment, scan, [&](const kafka::Record& record) {
-            if (record.offset >= limit) return false;
-            if (record.offset < start_ || record.timestamp < target) return true;
-            found = TimestampOffset{record.timestamp, record.offset, header.leader_epoch()};
-            return false;
-        }));
+        const TimestampSearch search{slice_of(segment, scan), target, start_, limit};
+        auto result = postponed ? search.run(TimestampSearch::max_inline_bytes) : search.run();
+        if (postponed && absl::IsResourceExhausted(result.status())) {
+            postponed->push_back(search);
+            // Otherwise its newest record may be one that is deleted.
+            if (header.base_offset() >= start_) return true;
+            continue;
+        }
+        ASSIGN_OR_RETURN(found, std::move(result));
     }
-    return found;
+    return true;
 }
 
-base::Result<std::optional<TimestampOffset>> PartitionLog::max_timestamp(base::Offset limit) const {
+base::Result<std::optional<TimestampOffset>> PartitionLog::max_timestamp(
+    base::Offset limit, PostponedSearches* postponed) const {
     limit = std::min(limit, end());
     base::TimestampMs newest = -1;
     for (const auto& s : segments_) {
@@ -162,7 +187,7 @@ base::Result<std::optional<TimestampOffset>> PartitionLog::max_timestamp(base::O
         newest = std::max(newest, here);
     }
     if (newest < 0) return std::optional<TimestampOffset>();
-    return find_timestamp(newest, limit);
+    return find_timestamp(newest, limit, postponed);
 }
 
 /// The largest timestamp of the records in [start, limit) of a segment.

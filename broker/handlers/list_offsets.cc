@@ -3,6 +3,7 @@
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/scatter.h"
 #include "broker/requests/resolve.h"
+#include "broker/shard/fair_worker.h"
 #include "share/leader/leaders.h"
 
 namespace broker::handlers {
@@ -45,24 +46,58 @@ constexpr auto not_known_yet = ErrorCode::offset_not_available;
 
 OffsetFound no_offset(ErrorCode code) { return {.error_code = code}; }
 
+OffsetFound offset_of(const storage::TimestampOffset& record) {
+    return {.timestamp = record.timestamp, .offset = record.offset, .leader_epoch = record.epoch};
+}
+
 /// In what lies before `limit`.
 OffsetFound by_timestamp(const replication::Partition& partition, int64_t timestamp,
-                         base::Offset limit, bool knows_newest) {
-    const auto hit = timestamp == max_timestamp ? partition.log().max_timestamp(limit)
-                                                : partition.log().find_timestamp(timestamp, limit);
+                         base::Offset limit, bool knows_newest,
+                         storage::PostponedSearches* postponed) {
+    const auto& log = partition.log();
+    const auto hit = timestamp == max_timestamp ? log.max_timestamp(limit, postponed)
+                                                : log.find_timestamp(timestamp, limit, postponed);
     if (!hit.ok()) return no_offset(ErrorCode::kafka_storage_error);
     if (!hit->has_value()) {
         if (!knows_newest) return no_offset(not_known_yet);
         return {.leader_epoch = -1};
     }
-    return {
-        .timestamp = (*hit)->timestamp, .offset = (*hit)->offset, .leader_epoch = (*hit)->epoch};
+    return offset_of(**hit);
 }
+
+/// Decompresses large batches off the shard, where users take turns.
+class SearchWorker {
+  public:
+    explicit SearchWorker(const Call& call)
+        : worker_(call.services.request_worker),
+          user_(std::make_shared<const std::string>(
+              user_for_turns(call.principal.get(), call.client_host))) {}
+
+    /// `done` runs on any thread. It gets `otherwise` if no search finds a record.
+    void finish(storage::PostponedSearches searches, OffsetFound otherwise,
+                base::Function<void(OffsetFound)> done) const {
+        if (searches.empty()) return done(std::move(otherwise));
+        worker_->run(*user_, [searches = std::move(searches), otherwise = std::move(otherwise),
+                              done = std::move(done)](bool runs) mutable {
+            if (!runs) return done(no_offset(not_known_yet));  // clients retry
+            for (const auto& search : searches) {
+                const auto hit = search.run();
+                if (!hit.ok()) return done(no_offset(ErrorCode::kafka_storage_error));
+                if (hit->has_value()) return done(offset_of(**hit));
+            }
+            done(std::move(otherwise));
+        });
+    }
+
+  private:
+    FairWorker* worker_;
+    std::shared_ptr<const std::string> user_;  // shared, as each partition gets a copy
+};
 
 /// `committed`: for a reader of committed records. `settled`: see Partition::settle.
 OffsetFound look_up(const replication::Partition& partition,
                     const ListOffsetsRequest::ListOffsetsPartition& asked, bool committed,
-                    bool settled) {
+                    bool settled, storage::PostponedSearches* postponed = nullptr) {
     const auto end = partition.readable_end(committed);
     const bool knows_newest = settled && partition.knows_newest();
     const auto stale = check_epoch(asked.current_leader_epoch, partition.leader_epoch());
@@ -79,7 +114,7 @@ OffsetFound look_up(const replication::Partition& partition,
         case earliest_to_tier:
             return {.offset = -1, .leader_epoch = -1};  // nothing is tiered here
         default:
-            return by_timestamp(partition, asked.timestamp, end, knows_newest);
+            return by_timestamp(partition, asked.timestamp, end, knows_newest, postponed);
     }
 }
 
@@ -120,14 +155,15 @@ void list_offsets(CallPtr call, ListOffsetsRequest request, Reply<ListOffsetsRes
     };
     scatter<OffsetFound>(
         call, to_describe, request.topics, place,
-        [committed = request.isolation_level != 0,
+        [committed = request.isolation_level != 0, worker = SearchWorker(*call),
          queue = BlockedQueueLookup(*call, request.share_group)](
             replication::Partition& partition, const auto& asked, const auto& found) {
             const bool by_end = asked.timestamp >= latest || asked.timestamp == max_timestamp;
             if (!by_end) return found(look_up(partition, asked, committed, true));
-            partition.settle([&partition, asked, committed, queue, found](bool settled) {
-                const auto offset = look_up(partition, asked, committed, settled);
-                found(queue.add_cause(offset, partition.id()));
+            partition.settle([&partition, asked, committed, queue, worker, found](bool settled) {
+                storage::PostponedSearches postponed;
+                const auto offset = look_up(partition, asked, committed, settled, &postponed);
+                worker.finish(std::move(postponed), queue.add_cause(offset, partition.id()), found);
             });
         },
         [](const kafka::Error& error) { return no_offset(error.code); },

@@ -8,6 +8,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "io/shard.h"
+#include "io/turns.h"
 #include "replication/partitions.h"
 
 namespace broker::handlers {
@@ -52,7 +53,7 @@ void scatter(const CallPtr& call, const kafka::Right& right, const Topics& topic
             }
             ++state->left;
             auto& partitions = call->services.partitions;
-            partitions.home(at.id).run([state, &partitions, id = at.id, asked, ask, failed, t, p] {
+            auto visit = [state, &partitions, id = at.id, asked, ask, failed, t, p] {
                 const auto found = [state, t, p](Finding finding) {
                     state->call->local.shard.run(
                         [state, t, p, finding = std::move(finding)]() mutable {
@@ -63,7 +64,9 @@ void scatter(const CallPtr& call, const kafka::Right& right, const Topics& topic
                 const auto partition = partitions.find(id);
                 if (!partition.ok()) return found(failed(partition.error()));
                 ask(**partition, asked, found);
-            });
+            };
+            io::Shard& home = partitions.home(at.id);
+            io::is_turn_used_up() ? home.post(std::move(visit)) : home.run(std::move(visit));
         }
     }
     state->one_less();

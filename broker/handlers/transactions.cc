@@ -48,7 +48,7 @@ TransactionListing keep_matching_ids(TransactionListing all, const std::string& 
 /// Calls `done` on the call's shard.
 void filter_off_shard(const Call& call, TransactionListing listing, std::string pattern,
                       base::Function<void(TransactionListing)> done) {
-    FairWorker& worker = *call.services.pattern_worker;
+    FairWorker& worker = *call.services.request_worker;
     auto job = [&worker, &home = call.local.shard, listing = std::move(listing),
                 pattern = std::move(pattern), done = std::move(done)](bool runs) mutable {
         // Clients retry after this error.

@@ -8,7 +8,10 @@
 #include "broker/handlers/handlers.h"
 #include "broker/network/audited.h"
 #include "broker/network/new_topics.h"
+#include "broker/network/request_entries.h"
+#include "broker/network/request_limits.h"
 #include "broker/network/route.h"
+#include "broker/network/slices.h"
 #include "broker/requests/relay.h"
 #include "kafka/header.h"
 #include "kafka/messages/all.h"
@@ -105,11 +108,17 @@ namespace broker {
 /// Ignores trailing bytes, as Kafka does: librdkafka 2.16 ends its Metadata requests
 /// with three bytes too many, and kafka-go its DescribeAcls requests with one.
 template <class Request>
-base::Result<Request> read_body(base::View body, kafka::Version version) {
-    return kafka::decode_front<Request>(body, version, kafka::Budget::of_frame(body.size()));
+base::Result<Request> read_body(base::View body, kafka::Version version, kafka::Budget budget) {
+    return kafka::decode_front<Request>(body, version, budget);
 }
 
-/// Closes the connection of a request whose body does not match its version.
+inline RequestLimits limits_of(const Call& call, const kafka::Request& in) {
+    if (!differs(call, config::Difference::request_limits))
+        return RequestLimits::none(in.body.size());
+    return RequestLimits::of(in.api->key, call.local.newest->partition_count(), in.body.size());
+}
+
+/// Closes the connection of a request whose body does not match its version, or exceeds a limit.
 inline void close_malformed(const kafka::Request& in, const base::Status& error,
                             Responder& responder) {
     responder.close(std::string(in.api->name) + " version " +
@@ -142,14 +151,18 @@ void call_handler(CallPtr call, Request request, std::shared_ptr<Responder> resp
     if constexpr (audit::Audited<Request, Response>)
         responder = audited<Response>(*call, request, std::move(responder));
     const auto version = call->version;
-    Handler(std::move(call), std::move(request),
-            Reply<Response>(std::move(responder), correlation, version));
+    handle_in_slices(Handler, std::move(call), std::move(request),
+                     Reply<Response>(std::move(responder), correlation, version));
 }
 
 template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
 void serve_request(const kafka::Request& in, CallPtr call, std::shared_ptr<Responder> responder) {
-    auto request = read_body<Request>(in.body, in.header.api_version);
-    if (!request.ok()) return close_malformed(in, request.status(), *responder);
+    const auto limits = limits_of(*call, in);
+    auto request = read_body<Request>(in.body, in.header.api_version, limits.budget);
+    const base::Status status =
+        request.ok() ? limits.check(outer_entries(*request), repeated_entries(*request))
+                     : request.status();
+    if (!status.ok()) return close_malformed(in, status, *responder);
     const int32_t correlation = in.header.correlation_id;
     if constexpr (MayNameTopics<Request>)
         if (names_unknown_topic(*call, *request)) {

@@ -219,7 +219,7 @@ base::Status Node::Parts::open_broker() {
                                                    *follower, *producer_ids, memory, *access, usage,
                                                    *forwarder, *share_state, share_state.get()});
     open_registry();
-    open_pattern_worker();
+    open_request_worker();
     open_produce_forwarding();
     open_share_leaders();
     cluster_links = std::make_unique<linking::Links>(*services, locals);
@@ -270,11 +270,11 @@ void Node::Parts::open_registry() {
     services->schema_validator = schema_validator.get();
 }
 
-void Node::Parts::open_pattern_worker() {
-    pattern_thread = io::Shards::start(1, 0);
-    pattern_worker = std::make_unique<FairWorker>(
-        pattern_thread->at(0), FairWorker::Limits{.max_waiting = 64, .max_wait_ms = 5000});
-    services->pattern_worker = pattern_worker.get();
+void Node::Parts::open_request_worker() {
+    request_thread = io::Shards::start(1, 0);
+    request_worker = std::make_unique<FairWorker>(
+        request_thread->at(0), FairWorker::Limits{.max_waiting = 64, .max_wait_ms = 5000});
+    services->request_worker = request_worker.get();
 }
 
 void Node::Parts::open_produce_forwarding() {

@@ -135,8 +135,8 @@ class Node::Parts {
     std::unique_ptr<schemas::TopicLog> registry_log;
     std::unique_ptr<schemas::Service> registry;
     std::unique_ptr<SchemaValidator> schema_validator;
-    std::unique_ptr<io::Shards> pattern_thread;
-    std::unique_ptr<FairWorker> pattern_worker;
+    std::unique_ptr<io::Shards> request_thread;
+    std::unique_ptr<FairWorker> request_worker;
     std::unique_ptr<schemas::Listener> registry_listener;  // null: none is configured
     std::unique_ptr<linking::Links> cluster_links;
     std::unique_ptr<Connections> connections;
@@ -155,7 +155,7 @@ class Node::Parts {
     void open_coordinators();
     void open_share_leaders();
     void open_registry();
-    void open_pattern_worker();
+    void open_request_worker();
     void open_produce_forwarding();
     void stop_registry();
     void connect_replicas();

@@ -237,8 +237,8 @@ base::Status Node::Parts::stop_broker() {
     listeners.clear();
     cluster_links->stop();
     schema_validator->stop(*shards);
-    pattern_worker->stop();
-    pattern_thread->stop();
+    request_worker->stop();
+    request_thread->stop();
     transaction_links->stop();
     share_state->stop();
     rpc_service->stop();

@@ -11,6 +11,7 @@
 #include "broker/requests/transaction_links.h"
 #include "broker/shard/fair_worker.h"
 #include "io/shard.h"
+#include "io/turns.h"
 #include "kafka/records/batch.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
@@ -115,35 +116,65 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
             {*local_.image, services_.settings.id, services_.settings.static_configs}, topic);
         auto rules = topic_rules.batch;
         rules.zstd_allowed = request.zstd_allowed;
+        const auto acks = static_cast<replication::Acks>(request.acks);
+        const auto timeout = std::max(request.timeout, std::chrono::milliseconds(0));
         auto* validator = services_.schema_validator;
         std::optional<SchemaCheck> schemas;
         if (topic_rules.schemas)
             schemas.emplace(validator->quick_check(local_.shard, *topic_rules.schemas));
-        auto checked =
-            kafka::validate_batch(batch_, rules, io::wall_clock(), schemas ? &*schemas : nullptr);
-        if (!checked.ok()) return reject(checked.error());
+        const Checked checked = check_on_shard(rules, schemas ? &*schemas : nullptr);
+        if (checked == Checked::rejected) return;
+        const bool may_overtake = validator != nullptr && validator->has_waiting(local_.shard);
+        if (checked == Checked::accepted && !may_overtake &&
+            (!schemas || schemas->verdict().accepts()))
+            return post_to_partition(acks, timeout);
+        SchemaValidator::Request rest{
+            .order = {id_, header().producer_id(), request.refused_batches.get()},
+            .topic = topic.name,
+            .rules = topic_rules.schemas,
+            .batch = batch_,
+            .quick_verdict = schemas ? std::move(schemas->verdict()) : SchemaVerdict(),
+            .user = user_for_turns(request.principal, topic.name)};
+        // The callback keeps this operation alive.
+        if (checked == Checked::postponed)
+            rest.check_batch = [this, rules] { return check(rules); };
+        validator->validate(local_.shard, std::move(rest),
+                            [self = shared_from_this(), acks,
+                             timeout](const std::optional<kafka::BatchRefused>& refused) {
+                                if (refused) return self->reject(*refused);
+                                self->post_to_partition(acks, timeout);
+                            });
+    }
+
+    enum class Checked : uint8_t { accepted, rejected, postponed };
+    /// A few kilobytes can take seconds to decompress and compress again.
+    Checked check_on_shard(kafka::BatchRules rules, kafka::RecordVisitor* visitor) {
+        constexpr size_t max_bytes = size_t{4} << 20;
+        const bool may_postpone = services_.schema_validator != nullptr && has_header();
+        if (may_postpone) {
+            const bool recompresses =
+                rules.compression && rules.compression->codec != header().codec();
+            if (recompresses || batch_.size() > max_bytes || io::is_turn_used_up())
+                return Checked::postponed;
+            rules.decompressed_max_bytes = max_bytes;
+        }
+        const auto refused = check(rules, visitor);
+        if (!refused) return Checked::accepted;
+        if (may_postpone && refused->code == ErrorCode::message_too_large &&
+            batch_.size() <= rules.max_message_bytes)
+            return Checked::postponed;
+        reject(*refused);
+        return Checked::rejected;
+    }
+    std::optional<kafka::BatchRefused> check(const kafka::BatchRules& rules,
+                                             kafka::RecordVisitor* visitor = nullptr) {
+        auto checked = kafka::validate_batch(batch_, rules, io::wall_clock(), visitor);
+        if (!checked.ok()) return checked.error();
         if (checked->rebuilt) {
             rebuilt_ = std::move(*checked->rebuilt);
             batch_ = rebuilt_;
         }
-        const auto acks = static_cast<replication::Acks>(request.acks);
-        const auto timeout = std::max(request.timeout, std::chrono::milliseconds(0));
-        const bool may_overtake = validator != nullptr && validator->has_waiting(local_.shard);
-        if (!may_overtake && (!schemas || schemas->verdict().accepts()))
-            return post_to_partition(acks, timeout);
-        validator->validate(
-            local_.shard,
-            {.order = {id_, header().producer_id(), request.refused_batches.get()},
-             .topic = topic.name,
-             .rules = topic_rules.schemas,
-             .batch = batch_,
-             .quick_verdict = schemas ? std::move(schemas->verdict()) : SchemaVerdict(),
-             .user = user_for_turns(request.principal, topic.name)},
-            [self = shared_from_this(), acks,
-             timeout](const std::optional<kafka::BatchRefused>& refused) {
-                if (refused) return self->reject(*refused);
-                self->post_to_partition(acks, timeout);
-            });
+        return std::nullopt;
     }
     void post_to_partition(replication::Acks acks, std::chrono::milliseconds timeout) {
         if (refused_batches_) reported_refusals_ = refused_batches_->refusals_told;

@@ -73,7 +73,26 @@ void SchemaValidator::validate(io::Shard& shard, Request request, Callback done)
     const auto pending =
         std::make_shared<Pending>(Pending{shard, std::move(request), std::move(done)});
     state.queues[pending->request.order].push_back(pending);
+    if (pending->request.check_batch) return check_batch_on_worker(pending);
     on_verdict(pending, std::move(verdict), /*is_quick=*/true);
+}
+
+SchemaValidator::Worker& SchemaValidator::worker_of(const io::Shard& shard) {
+    auto& worker = shard_states_[shard.index()].worker;
+    if (!worker) worker = std::make_shared<Worker>(cpu_clock_);
+    return *worker;
+}
+
+void SchemaValidator::check_batch_on_worker(const PendingPtr& pending) {
+    worker_of(pending->shard).jobs.run(pending->request.user, [this, pending](bool runs) {
+        if (!runs) return;  // stop() rejects it
+        pending->shard.post([this, pending, refusal = pending->request.check_batch()]() mutable {
+            auto& state = shard_states_[pending->shard.index()];
+            if (state.stopped) return;
+            if (refusal || !pending->request.rules) return finish(pending, std::move(refusal));
+            check_on_worker(pending, snapshot(state));
+        });
+    });
 }
 
 void SchemaValidator::on_verdict(const PendingPtr& pending, SchemaVerdict verdict, bool is_quick) {
@@ -118,10 +137,9 @@ void SchemaValidator::on_caught_up(const PendingPtr& pending,
 void SchemaValidator::check_on_worker(const PendingPtr& pending,
                                       const registry::Snapshot& current) {
     auto& state = shard_states_[pending->shard.index()];
-    if (!state.worker) state.worker = std::make_shared<Worker>(cpu_clock_);
-    auto& cache = state.worker->cache;
-    state.worker->jobs.run(
-        pending->request.user, [this, pending, &state, &cache, current](bool runs) {
+    Worker& worker = worker_of(pending->shard);
+    worker.jobs.run(
+        pending->request.user, [this, pending, &state, &cache = worker.cache, current](bool runs) {
             if (!runs) return;  // stop() rejects it
             const SchemaRules& rules = *pending->request.rules;
             const bool has_record_names = rules.key.strategy != SubjectStrategy::topic ||

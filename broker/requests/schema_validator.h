@@ -1,5 +1,6 @@
 #pragma once
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +25,7 @@ class SchemaRegistry;
 /// Most batches are decided on their connection's shard, by quick_check(). The others go to
 /// validate(), which catches up with the registry if an id is unknown, and parses and decodes on a
 /// worker thread, where users take turns. Each shard starts its worker when it first needs it.
+/// Batches of any topic whose other checks are too costly for the shard take the same way.
 ///
 /// One validator serves all shards. Calls and callbacks run on the shard that is passed.
 class SchemaValidator {
@@ -35,11 +37,13 @@ class SchemaValidator {
         std::string topic;
         /// Null if the topic has no validation, and the batch only has to keep its place.
         std::shared_ptr<const SchemaRules> rules;
-        /// Has passed validate_batch(), and stays unchanged until the callback.
+        /// Has passed validate_batch(), unless `check_batch` is set. Lives until the callback.
         kafka::BatchBytes batch;
         SchemaVerdict quick_verdict;
         /// From user_for_turns().
         std::string user = {};
+        /// Calls validate_batch(). It runs on the worker, before the schemas are checked.
+        std::function<std::optional<kafka::BatchRefused>()> check_batch = nullptr;
     };
     /// Nothing: the batch may be appended.
     using Callback = base::Function<void(const std::optional<kafka::BatchRefused>&)>;
@@ -83,6 +87,8 @@ class SchemaValidator {
     };
 
     const registry::Snapshot& snapshot(ShardState&);
+    Worker& worker_of(const io::Shard&);
+    void check_batch_on_worker(const PendingPtr&);
     void on_verdict(const PendingPtr&, SchemaVerdict, bool is_quick);
     void catch_up(const PendingPtr&);
     void on_caught_up(const PendingPtr&, const base::Result<registry::Snapshot>&);

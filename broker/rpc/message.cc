@@ -40,16 +40,20 @@ struct Needs {
 base::Result<Needs> needs_of(const base::Pieces& message) {
     using Produce = moldau::broker::v1::ProduceRequest;
     // What a record takes in a batch beside its own bytes.
-    constexpr size_t least = 7, most = 24;
+    constexpr size_t most = 24;
     base::FieldReader fields(message);
     Needs out;
-    size_t records = 0;
+    // Each is visited several times, in one turn of the shard.
+    constexpr size_t max_fields = 250'000;
+    size_t field_count = 0;
     const auto at = [&] { return message.size() - fields.remaining(); };
     for (size_t begin = 0; fields.next(); begin = at()) {
+        if (++field_count > max_fields)
+            return base::invalid("the request has more than " + std::to_string(max_fields) +
+                                 " records or other entries; send them in several requests");
         const size_t size = fields.content().size();
         if (fields.tag() == base::bytes_tag(Produce::kRecordsFieldNumber)) {
             out.batch_bytes += size + most;
-            if (++records * least > kMostBatchBytes) return batch_too_large();
         } else if (fields.tag() == base::bytes_tag(Produce::kBatchFieldNumber)) {
             out.batch = {begin, at() - size, at()};
         } else if (fields.tag() == base::varint_tag(Produce::kForwardedFieldNumber)) {

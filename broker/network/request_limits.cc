@@ -1,0 +1,80 @@
+#include "broker/network/request_limits.h"
+
+#include <algorithm>
+#include <limits>
+
+namespace broker {
+
+namespace {
+
+constexpr size_t kMiB = size_t{1} << 20;
+
+/// For a cluster without partitions. `./dev bench noisy_neighbor` measures what they cost.
+RequestLimits base_limits(kafka::ApiKey key) {
+    using enum kafka::ApiKey;
+    switch (key) {
+        case find_coordinator:
+        case describe_groups:
+        case consumer_group_describe:
+        case share_group_describe:
+        case describe_transactions:
+            return {200'000, {16 * kMiB, 200'000}};
+        case offset_fetch:
+        case describe_share_group_offsets:
+        case sync_group:
+            return {40'000, {8 * kMiB, 40'000}};
+        // Above the controller's own limit of 10,000, which has an error code.
+        case create_topics:
+        case delete_topics:
+        case create_partitions:
+        case alter_partition_reassignments:
+        case describe_configs:
+        case alter_configs:
+        case incremental_alter_configs:
+        case create_acls:
+        case delete_acls:
+        case delete_groups:
+        case alter_link:
+        case share_fetch:
+        case share_acknowledge:
+            return {10'100, {4 * kMiB, 40'000}};
+        case offset_commit:
+        case txn_offset_commit:
+        case join_group:
+            return {5000, {4 * kMiB, 5000}};
+        default:
+            return {5000, {2 * kMiB, 5000}};
+    }
+}
+
+}  // namespace
+
+RequestLimits RequestLimits::of(kafka::ApiKey key, size_t partitions, size_t body_bytes) {
+    constexpr size_t entries_per_partition = 4, bytes_per_partition = 1024, max_protocols = 100;
+    RequestLimits limits = base_limits(key);
+    limits.outer_entries += entries_per_partition * partitions;
+    limits.budget.entries += entries_per_partition * partitions;
+    limits.budget.bytes = std::min(limits.budget.bytes + bytes_per_partition * partitions,
+                                   kafka::Budget::of_frame(body_bytes).bytes);
+    // The coordinator compares each protocol with all others.
+    if (key == kafka::ApiKey::join_group) limits.outer_entries = max_protocols;
+    // The response has the same size for any key.
+    if (key != kafka::ApiKey::find_coordinator) limits.repeats = 16;
+    return limits;
+}
+
+RequestLimits RequestLimits::none(size_t body_bytes) {
+    return {std::numeric_limits<size_t>::max(), kafka::Budget::of_frame(body_bytes)};
+}
+
+base::Status RequestLimits::check(size_t outer, size_t repeated) const {
+    if (outer > outer_entries)
+        return base::invalid("the request lists more than " + std::to_string(outer_entries) +
+                             " entries; split it into smaller ones");
+    if (repeated > repeats)
+        return base::invalid("more than " + std::to_string(repeats) +
+                             " entries are repeated; send each once");
+    return base::ok();
+}
+
+}  // namespace broker

@@ -1,0 +1,25 @@
+// Limits that bound the time and memory of one request: docs/security.md, "Costly requests".
+#pragma once
+#include <cstddef>
+#include <limits>
+
+#include "base/status.h"
+#include "kafka/wire.h"
+
+namespace broker {
+
+struct RequestLimits {
+    /// In the request's own arrays, without nested ones. They cost most: each is authorized.
+    size_t outer_entries = 0;
+    kafka::Budget budget;
+    /// Each repetition of a large group or partition would be as large in the response.
+    size_t repeats = std::numeric_limits<size_t>::max();
+
+    /// They grow with the cluster, so that a request may name all of its partitions.
+    static RequestLimits of(kafka::ApiKey, size_t partitions, size_t body_bytes);
+    static RequestLimits none(size_t body_bytes);
+
+    base::Status check(size_t outer, size_t repeated) const;
+};
+
+}  // namespace broker

@@ -1,0 +1,109 @@
+"""Requests that would stall a shard are refused, served in slices, or passed to a worker."""
+
+import gzip
+import time
+
+import pytest
+
+from tests.harness.local import Cluster
+from tests.harness.waiting import wait_until
+from tests.support.batches import GZIP, batch, record
+from tests.support.calls import create_topics, end_offset, fetch, metadata, produce, produce_body, wait_for_metadata
+from tests.support.wire import Answer, Body, Connection, refused, request
+
+SETTINGS = ["offsets.topic.num.partitions=2"]
+CORRUPT, INVALID_RECORD = 2, 87
+
+pytestmark = pytest.mark.usefixtures("unharmed")
+
+
+def repeated(head, element, count):
+    return head.length(count).raw(element * count)
+
+
+def many_topics(count):
+    return repeated(Body("Metadata", 1), Body("Metadata", 1).string("bystander").bytes, count)
+
+
+def describe_groups(names):
+    return Body("DescribeGroups", 0).length(len(names)).raw(b"".join(
+        Body("DescribeGroups", 0).string(name).bytes for name in names))
+
+
+def large_batch(timestamp=None, **how):
+    """Decompresses to more than a shard takes on."""
+    records = gzip.compress(record(0, bytes(5 << 20)) + record(1, b"second"))
+    return batch(**{"count": 2, "attributes": GZIP, "records": records, "timestamp": timestamp, **how})
+
+
+@pytest.fixture
+def client(broker):
+    with Connection(broker.port) as connection:
+        yield connection
+
+
+def new_topic(client, name):
+    assert create_topics(client, name) == [0]
+    wait_for_metadata(client, name)
+    return name
+
+
+def test_too_many_entries(broker, client):
+    assert client.call(many_topics(5000)).data
+    assert refused(broker.port, request(many_topics(6000)))
+    wait_until(lambda: "entries; split it into smaller ones" in broker.log(), "the log names the cause")
+
+
+def test_too_many_protocols_or_repetitions(broker, client):
+    join = Body("JoinGroup", 0).string("group").i32(10_000).string("", "consumer")
+    assert refused(broker.port, request(repeated(join, Body("JoinGroup", 0).string("range").blob(b"").bytes, 101)))
+    assert client.call(describe_groups(["group"] * 17)).length() == 17
+    assert refused(broker.port, request(describe_groups(["group"] * 18)))
+
+
+def test_the_limits_can_be_switched_off(tmp_path):
+    cluster = Cluster(tmp_path)
+    try:
+        cluster.start("--set=disabled.differences=request-limits")
+        with cluster.connect() as connection:
+            assert connection.call(many_topics(6000)).data
+    finally:
+        cluster.close()
+
+
+def test_a_long_list_gets_one_response_with_every_row(client):
+    def described_group(response):
+        _, name, *_ = response.i16(), response.string(), response.string(), response.string(), response.string()
+        assert response.length() == 0
+        return name
+    names = [f"group-{number}" for number in range(7500)]
+    assert sorted(client.call(describe_groups(names)).array(described_group)) == sorted(names)
+
+
+def test_small_batches_do_not_overtake_a_large_one(client):
+    topic = new_topic(client, "ordered")
+    batches = [large_batch(), batch(b"third"), large_batch(count=3), large_batch(crc_xor=1)]
+    client.send(b"".join(request(produce_body(topic, records)) for records in batches))
+    outcomes = []
+    for _ in batches:
+        response = Answer(client.receive())
+        response.i32(), response.i32(), response.string(), response.i32(), response.i32()
+        outcomes.append((response.i16(), response.i64()))
+    assert outcomes == [(0, 0), (0, 2), (INVALID_RECORD, -1), (CORRUPT, -1)]
+    assert end_offset(client, topic) == 3
+
+
+def test_a_batch_is_recompressed_as_its_topic_demands(broker, client):
+    broker("topic", "create", "plain", "--set", "compression.type=uncompressed", "--set", "max.message.bytes=6000000")
+    wait_until(lambda: metadata(client, "plain") == [0], "the topic is there")
+    assert produce(client, "plain", large_batch()) == (0, 0)
+    assert fetch(client, "plain", 0)[2].endswith(b"second\0")
+
+
+def test_a_timestamp_is_found_in_a_large_batch(client):
+    topic, now = new_topic(client, "timed"), int(time.time() * 1000)
+    assert [produce(client, topic, large_batch(timestamp)) for timestamp in (now, now + 10)] == [(0, 0), (0, 2)]
+    response = client.call(Body("ListOffsets", 1).i32(-1).array(
+        [topic], lambda body, name: body.string(name).array([now + 1], lambda b, at: b.i32(0).i64(at))))
+    response.i32(), response.string(), response.i32(), response.i32()
+    assert (response.i16(), response.i64(), response.i64()) == (0, now + 10, 2)
