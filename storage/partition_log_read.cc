@@ -130,13 +130,14 @@ NextRecord PartitionLog::find_record(base::Offset from, base::Offset limit) cons
 base::Result<std::optional<TimestampOffset>> TimestampSearch::run(size_t max_record_bytes) const {
     if (batch.size > max_record_bytes) return base::exhausted("the batch is too large");
     std::optional<TimestampOffset> found;
-    RETURN_IF_ERROR(each_record(
-        batch, max_record_bytes, [&](const kafka::Record& record, base::LeaderEpoch epoch) {
-            if (record.offset >= limit) return false;
-            if (record.offset < start || record.timestamp < target) return true;
-            found = TimestampOffset{record.timestamp, record.offset, epoch};
-            return false;
-        }));
+    RETURN_IF_ERROR(each_record(batch, max_record_bytes,
+                                [&](const kafka::Record& record, base::LeaderEpoch epoch) {
+                                    if (record.offset >= limit) return false;
+                                    if (record.offset < start || record.timestamp < target)
+                                        return true;
+                                    found = TimestampOffset{record.timestamp, record.offset, epoch};
+                                    return false;
+                                }));
     return found;
 }
 

@@ -59,8 +59,8 @@ Effect effect_of(kafka::ApiKey key) { return row_of(key).effect; }
 
 config::ClientFamily family_named_by(const kafka::Request& in, const Settings& settings) {
     if (!in.version_served) return config::ClientFamily::other;
-    const auto request = read_body<kafka::ApiVersionsRequest>(in.body, in.header.api_version,
-                                                              kafka::Budget::of_frame(in.body.size()));
+    const auto request = read_body<kafka::ApiVersionsRequest>(
+        in.body, in.header.api_version, kafka::Budget::of_frame(in.body.size()));
     if (!request.ok()) return config::ClientFamily::other;
     return config::client_family(request->client_software_name, request->client_software_version,
                                  settings.librdkafka_names);

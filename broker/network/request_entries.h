@@ -3,13 +3,12 @@
 #include <cstddef>
 #include <optional>
 #include <string_view>
+#include <tuple>
 #include <type_traits>
-#include <utility>
 #include <vector>
 
 #include "absl/container/flat_hash_set.h"
 #include "broker/network/slices.h"
-#include "kafka/messages/describe_producers.h"
 
 namespace broker {
 
@@ -41,24 +40,51 @@ size_t outer_entries(const Request& request) {
     return entries.count;
 }
 
-/// The groups, transactions or partitions to describe that an earlier entry has named.
+template <class Topic>
+size_t repeated_partitions(const std::vector<Topic>& topics) {
+    absl::flat_hash_set<std::tuple<std::string_view, uint64_t, uint64_t, int32_t>> seen;
+    size_t count = 0;
+    for (const Topic& topic : topics) {
+        base::Uuid id;
+        if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
+        const auto add = [&](int32_t index) {
+            if (!seen.emplace(topic.name, id.hi, id.lo, index).second) ++count;
+        };
+        if constexpr (requires { topic.partition_indexes; })
+            for (const int32_t index : topic.partition_indexes) add(index);
+        else
+            for (const auto& partition : topic.partitions) add(partition.partition_index);
+    }
+    return count;
+}
+
+template <class Entry>
+size_t repeated_names(const std::vector<Entry>& entries) {
+    if (entries.size() < 2) return 0;
+    absl::flat_hash_set<std::string_view> seen(entries.size());
+    for (const Entry& entry : entries) seen.emplace(entry_name(entry));
+    return entries.size() - seen.size();
+}
+
+/// Of the requests in which a repetition could cost much more than its few bytes.
 template <class Request>
 size_t repeated_entries(const Request& request) {
-    size_t repeats = 0;
-    if constexpr (std::is_same_v<Request, kafka::DescribeProducersRequest>) {
-        absl::flat_hash_set<std::pair<std::string_view, int32_t>> seen;
-        for (const auto& topic : request.topics)
-            for (const int32_t index : topic.partition_indexes)
-                if (!seen.emplace(topic.name, index).second) ++repeats;
-    } else if constexpr (IsSliced<Request> &&
-                         !std::is_same_v<Request, kafka::DescribeConfigsRequest>) {
-        const auto& entries = request.*Sliced<Request>::entries;
-        if (entries.size() < 2) return 0;
-        absl::flat_hash_set<std::string_view> seen(entries.size());
-        for (const auto& entry : entries) seen.emplace(entry_name(entry));
-        repeats = entries.size() - seen.size();
+    using enum kafka::ApiKey;
+    constexpr kafka::ApiKey key = Request::api.key;
+    if constexpr (key == describe_producers || key == list_offsets) {
+        return repeated_partitions(request.topics);
+    } else if constexpr (key == offset_fetch) {
+        size_t count = request.topics ? repeated_partitions(*request.topics) : 0;
+        for (const auto& group : request.groups)
+            if (group.topics) count += repeated_partitions(*group.topics);
+        return count + repeated_names(request.groups);
+    } else if constexpr (key == describe_groups || key == consumer_group_describe ||
+                         key == share_group_describe || key == describe_transactions ||
+                         key == describe_share_group_offsets) {
+        return repeated_names(request.*Sliced<Request>::entries);
+    } else {
+        return 0;
     }
-    return repeats;
 }
 
 }  // namespace broker

@@ -18,26 +18,26 @@ RequestLimits base_limits(kafka::ApiKey key) {
         case consumer_group_describe:
         case share_group_describe:
         case describe_transactions:
-            return {200'000, {16 * kMiB, 200'000}};
+            return {100'000, {16 * kMiB, 100'000}};
         case offset_fetch:
-        case describe_share_group_offsets:
         case sync_group:
             return {40'000, {8 * kMiB, 40'000}};
         // Above the controller's own limit of 10,000, which has an error code.
         case create_topics:
         case delete_topics:
+        case create_acls:
+        case delete_acls:
+        case delete_groups:
+            return {10'100, {4 * kMiB, 40'000}};
         case create_partitions:
         case alter_partition_reassignments:
         case describe_configs:
         case alter_configs:
         case incremental_alter_configs:
-        case create_acls:
-        case delete_acls:
-        case delete_groups:
         case alter_link:
         case share_fetch:
         case share_acknowledge:
-            return {10'100, {4 * kMiB, 40'000}};
+            return {5000, {3 * kMiB, 40'000}};
         case offset_commit:
         case txn_offset_commit:
         case join_group:
@@ -50,7 +50,8 @@ RequestLimits base_limits(kafka::ApiKey key) {
 }  // namespace
 
 RequestLimits RequestLimits::of(kafka::ApiKey key, size_t partitions, size_t body_bytes) {
-    constexpr size_t entries_per_partition = 4, bytes_per_partition = 1024, max_protocols = 100;
+    constexpr size_t entries_per_partition = 4, bytes_per_partition = 1024;
+    constexpr size_t max_protocols = 100, max_repeats = 16;
     RequestLimits limits = base_limits(key);
     limits.outer_entries += entries_per_partition * partitions;
     limits.budget.entries += entries_per_partition * partitions;
@@ -58,8 +59,7 @@ RequestLimits RequestLimits::of(kafka::ApiKey key, size_t partitions, size_t bod
                                    kafka::Budget::of_frame(body_bytes).bytes);
     // The coordinator compares each protocol with all others.
     if (key == kafka::ApiKey::join_group) limits.outer_entries = max_protocols;
-    // The response has the same size for any key.
-    if (key != kafka::ApiKey::find_coordinator) limits.repeats = 16;
+    limits.repeats = max_repeats;
     return limits;
 }
 

@@ -12,7 +12,7 @@ struct RequestLimits {
     /// In the request's own arrays, without nested ones. They cost most: each is authorized.
     size_t outer_entries = 0;
     kafka::Budget budget;
-    /// Each repetition of a large group or partition would be as large in the response.
+    /// Each repetition of a large group or partition would cost as much as the first.
     size_t repeats = std::numeric_limits<size_t>::max();
 
     /// They grow with the cluster, so that a request may name all of its partitions.

@@ -9,6 +9,7 @@
 
 #include "broker/requests/call.h"
 #include "kafka/messages/consumer_group_describe.h"
+#include "kafka/messages/delete_groups.h"
 #include "kafka/messages/describe_configs.h"
 #include "kafka/messages/describe_groups.h"
 #include "kafka/messages/describe_share_group_offsets.h"
@@ -35,6 +36,7 @@ MOLDAU_SLICED(DescribeGroups, groups, groups, 1000);
 MOLDAU_SLICED(ConsumerGroupDescribe, group_ids, groups, 1000);
 MOLDAU_SLICED(ShareGroupDescribe, group_ids, groups, 1000);
 MOLDAU_SLICED(DescribeTransactions, transactional_ids, transaction_states, 1000);
+MOLDAU_SLICED(DeleteGroups, groups_names, results, 1000);
 MOLDAU_SLICED(OffsetFetch, groups, groups, 1000);
 MOLDAU_SLICED(DescribeShareGroupOffsets, groups, groups, 1000);
 MOLDAU_SLICED(DescribeConfigs, resources, results, 100);

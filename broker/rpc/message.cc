@@ -44,7 +44,7 @@ base::Result<Needs> needs_of(const base::Pieces& message) {
     base::FieldReader fields(message);
     Needs out;
     // Each is visited several times, in one turn of the shard.
-    constexpr size_t max_fields = 250'000;
+    constexpr size_t max_fields = 120'000;
     size_t field_count = 0;
     const auto at = [&] { return message.size() - fields.remaining(); };
     for (size_t begin = 0; fields.next(); begin = at()) {

@@ -54,7 +54,7 @@ TEST_F(MessageReaderTest, ReservesMemoryForTheResultingBatch) {
 }
 
 TEST_F(MessageReaderTest, RefusesMoreRecordsThanFitIntoABatch) {
-    auto message = empty_records(250'000);
+    auto message = empty_records(120'000);
     read(message);
     ASSERT_TRUE(result);
     EXPECT_TRUE(absl::IsInvalidArgument(result->status())) << result->status();

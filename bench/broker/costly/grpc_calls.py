@@ -17,7 +17,7 @@ sys.path.insert(0, str(ROOT / "python"))
 from moldau.messages import METHODS  # noqa: E402
 
 MAX_MESSAGE_BYTES = (20 << 20) - 1000
-MAX_TOPICS, MAX_ENTRIES, MAX_FIELDS = 1000, 5000, 249_990
+MAX_TOPICS, MAX_ENTRIES, MAX_FIELDS = 1000, 5000, 119_990
 DEADLINE_SECONDS = 10
 VALUES = {"topic": tenant.TOPIC, "name": "noisy-grpc", "group_id": "noisy-grpc", "max_bytes": 2**31 - 1,
           "max_records": 2**31 - 1, "timestamp_ms": 1, "generation_id": -1}
@@ -56,9 +56,9 @@ def requests(method: Any) -> Iterator[tuple[str, bytes]]:
             yield f"{field.name}, 20 MiB", plain + one * (MAX_MESSAGE_BYTES // len(one))
         elif field.name == "batch":
             for name, records in tenant.batches().items():
-                yield name, method.request(topic=tenant.TOPIC, batch=records).SerializeToString()
+                yield name, method.request(topic=tenant.TOPIC, partition=0, batch=records).SerializeToString()
         elif field.name == "offset":
-            for offset in (100_000, 300_000):  # where kafka.produce_cases() has put its compressed batches
+            for offset in tenant.BATCH_OFFSETS:
                 yield f"from offset {offset}", plain + method.request(offset=offset).SerializeToString()
 
 

@@ -19,11 +19,11 @@ from tests.support.wire import APIS, Body, request
 DEFAULT_LIMITS = (5000, 5000, 2)
 LIMITS = {api: limits for apis, limits in {
     "FindCoordinator DescribeGroups ConsumerGroupDescribe ShareGroupDescribe DescribeTransactions":
-        (200_000, 200_000, 16),
-    "OffsetFetch DescribeShareGroupOffsets SyncGroup": (40_000, 40_000, 8),
-    "CreateTopics DeleteTopics CreatePartitions AlterPartitionReassignments DescribeConfigs AlterConfigs "
-    "IncrementalAlterConfigs CreateAcls DeleteAcls DeleteGroups AlterLink ShareFetch ShareAcknowledge":
-        (10_100, 40_000, 4),
+        (100_000, 100_000, 16),
+    "OffsetFetch SyncGroup": (40_000, 40_000, 8),
+    "CreateTopics DeleteTopics CreateAcls DeleteAcls DeleteGroups": (10_100, 40_000, 4),
+    "CreatePartitions AlterPartitionReassignments DescribeConfigs AlterConfigs IncrementalAlterConfigs AlterLink "
+    "ShareFetch ShareAcknowledge": (5000, 40_000, 3),
     "OffsetCommit TxnOffsetCommit": (5000, 5000, 4),
     "JoinGroup": (100, 5000, 4)}.items() for api in apis.split()}
 MAX_REQUEST_BYTES = 100 << 20
@@ -32,7 +32,7 @@ COSTLY_PATTERN = "(a|b)*a(a|b){900}"
 
 
 def values(topic_id: bytes) -> dict[str, Any]:
-    """What makes a request valid, so that it reaches the code that does its work."""
+    """The values that make a request valid, so that it reaches the code that does its work."""
     consumers = {f"ConsumerGroup{api}": "noisy-consumers" for api in ("Heartbeat.GroupId", "Describe.GroupIds")}
     workers = {f"Share{api}": "noisy-workers" for api in (
         "GroupHeartbeat.GroupId", "GroupDescribe.GroupIds", "Fetch.GroupId", "Acknowledge.GroupId")}
@@ -91,9 +91,9 @@ def produce(topic: str, records: bytes, partitions: range) -> Body:
 
 
 def produce_cases(cluster: Cluster) -> Iterator[Case]:
-    """The last batch of each partition of tenant.TOPIC is costly for those who read it."""
-    for name, records in reversed(tenant.batches().items()):
-        count = min(tenant.PARTITIONS, MAX_REQUEST_BYTES // (len(records) + 100))
+    for name, records in tenant.batches().items():
+        # More batches would only keep the worker busy for longer.
+        count = 20 if "gzip" in name else min(tenant.PARTITIONS, MAX_REQUEST_BYTES // (len(records) + 100))
         yield case(cluster, produce(tenant.TOPIC, records, range(count)), f"{count} batches: {name}")
     records = tenant.compressed_batch(200_000, framed(1, b'"' + b"a" * 290 + b'"'))
     yield case(cluster, produce(tenant.RECOMPRESSED_TOPIC, records, range(1)), "200,000 records to be recompressed")

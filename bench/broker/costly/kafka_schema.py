@@ -131,7 +131,7 @@ class Builder:
         if kind in ("bytes", "records"):
             return bytes(self.body().blob(value or b"").bytes)
         if isinstance(value, str):
-            value = value == "true" if kind == "bool" else float(value or 0) if kind == "float64" else int(value or "0", 0)
+            value = value == "true" if kind == "bool" else int(value or "0", 0)
         return struct.pack(">" + NUMBERS[kind], number if number and kind in ("int32", "int64") else value)
 
     def value_of(self, field: Field) -> Any:

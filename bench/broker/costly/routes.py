@@ -19,7 +19,7 @@ from tests.support.schema_registry import basic
 MAX_REGISTRY_BODY_BYTES, MAX_CONSOLE_BODY_BYTES = 4 << 20, 1 << 20
 LARGE_VERSIONS = 20
 QUERY = {"topic": tenant.TOPIC, "group": tenant.USER, "subject": "noisy-large", "limit": "500"}
-SCAN = {**QUERY, "ranges": ",".join(f"{index}:100000:400000" for index in range(tenant.PARTITIONS))}
+SCAN = {**QUERY, "ranges": ",".join(f"{index}:0:400000" for index in range(tenant.PARTITIONS))}
 
 
 def send(cluster: Cluster, url: str, method: str, path: str, body: bytes | None) -> str:
@@ -32,6 +32,8 @@ def send(cluster: Cluster, url: str, method: str, path: str, body: bytes | None)
     try:
         connection.request(method, path, body, headers)
         response = connection.getresponse()
+        if response.status == http.HTTPStatus.UNAUTHORIZED:
+            raise ConnectionError("the user can't log in")
         return f"HTTP {response.status}, {len(response.read()):,} bytes"
     finally:
         connection.close()
@@ -51,10 +53,10 @@ def large_schema(version: int) -> dict[str, object]:
 def schema_bodies() -> dict[str, bytes]:
     def of_json(schema: object) -> dict[str, object]:
         return {"schemaType": "JSON", "schema": json.dumps(schema)}
-    messages = "".join(f"message M{n}{{M{n + 1} a=1;}}" for n in range(15_000))
+    messages = 'syntax="proto3";' + "".join(f"message M{n}{{M{n + 1} a=1;}}" for n in range(15_000))
     bodies = {
         "12,000 Avro fields": large_schema(LARGE_VERSIONS),
-        "15,000 Protobuf messages": {"schemaType": "PROTOBUF", "schema": f'syntax="proto3";{messages}message M15000{{}}'},
+        "15,000 Protobuf messages": {"schemaType": "PROTOBUF", "schema": messages + "message M15000{}"},
         "40 Unicode patterns": of_json({"allOf": [{"pattern": rf"^{n}\p{{L}}{{1,255}}$"} for n in range(40)]}),
         "200 long patterns": of_json({"allOf": [{"pattern": str(n) + "a{0,1000}" * 450} for n in range(200)]}),
         "10,000 alternatives": of_json({"oneOf": [{"required": [f"p{n}"]} for n in range(10_000)]}),
@@ -87,14 +89,14 @@ def registry_cases(cluster: Cluster) -> Iterator[Case]:
 def console_requests(route: str, is_post: bool) -> Iterator[tuple[str, str, bytes | None]]:
     """The description, query and body of each."""
     if route == "messages":
-        for offset in (100_000, 300_000):
+        for offset in tenant.BATCH_OFFSETS:
             yield f"from offset {offset}", f"topic={tenant.TOPIC}&partition=0&offset={offset}&limit=500", None
     elif route == "scan":
         yield "a pattern", urllib.parse.urlencode({**SCAN, "search": "/(a|b)*a(a|b){900}/"}), None
     elif not is_post:
         yield "plain", urllib.parse.urlencode(QUERY), None
     else:
-        valid = {**QUERY, "partition": 0, "offset": 300_000, "to_topic": tenant.TOPIC,
+        valid = {**QUERY, "partition": 0, "offset": 0, "to_topic": tenant.TOPIC,
                  "value": base64.b64encode(bytes(100_000)).decode(), "headers": [{"key": "k"}] * 50_000}
         for shape, body in {"valid": json.dumps(valid).encode(), **hostile_json(MAX_CONSOLE_BODY_BYTES)}.items():
             yield shape, "", body

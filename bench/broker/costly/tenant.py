@@ -15,7 +15,8 @@ USER, PASSWORD = "noisy", "noisy-password"
 # The user has all rights on everything whose name begins with USER.
 TOPIC, RECOMPRESSED_TOPIC, STRICT_TOPIC = "noisy", "noisy-lz4", "noisy-strict"
 PARTITIONS = 100
-MAX_BATCH_BYTES, MAX_DECOMPRESSED_BYTES = 1 << 20, 64 << 20
+MAX_DECOMPRESSED_BYTES = 64 << 20
+BATCH_OFFSETS = (0, 1, 200_001)  # of batches(), once they are in the first partition of TOPIC
 
 
 @dataclasses.dataclass(frozen=True)

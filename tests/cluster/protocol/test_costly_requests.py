@@ -59,6 +59,8 @@ def test_too_many_protocols_or_repetitions(broker, client):
     assert refused(broker.port, request(repeated(join, Body("JoinGroup", 0).string("range").blob(b"").bytes, 101)))
     assert client.call(describe_groups(["group"] * 17)).length() == 17
     assert refused(broker.port, request(describe_groups(["group"] * 18)))
+    offsets = Body("OffsetFetch", 1).string("group").length(1).string("bystander")
+    assert refused(broker.port, request(repeated(offsets, bytes(4), 18)))
 
 
 def test_the_limits_can_be_switched_off(tmp_path):
@@ -90,7 +92,7 @@ def test_small_batches_do_not_overtake_a_large_one(client):
         response.i32(), response.i32(), response.string(), response.i32(), response.i32()
         outcomes.append((response.i16(), response.i64()))
     assert outcomes == [(0, 0), (0, 2), (INVALID_RECORD, -1), (CORRUPT, -1)]
-    assert end_offset(client, topic) == 3
+    assert end_offset(client, topic) == (0, 3)
 
 
 def test_a_batch_is_recompressed_as_its_topic_demands(broker, client):
