@@ -72,8 +72,8 @@ class DeadLetterBuilder {
                                              : "Offset delivery count exceeded the threshold.")},
         }};
         kafka::NewRecord record{now_, source.key, source.value, headers};
-        if (kafka::batch_header_size + size_of(record) > max_bytes_)
-            record.key = record.value = std::nullopt;
+        for (auto* part : {&record.value, &record.key})
+            if (kafka::batch_header_size + size_of(record) > max_bytes_) part->reset();
         full_ = !builder_.empty() &&
                 builder_.size() + size_of(record) > std::min(max_bytes_, kDeadLetterBatchBytes);
         if (full_) return;

@@ -98,6 +98,8 @@ class ShareLeaders : public testing::Test {
         std::vector<std::string> texts;
         for (kafka::RecordReader reader(batch, batch.records()); reader.next();) {
             std::string text(base::as_text(reader.record().value.value_or(base::as_bytes("null"))));
+            if (const auto key = reader.record().key)
+                text += " key=" + std::string(base::as_text(*key));
             for (const auto& header : reader.record().headers)
                 text += " " + std::string(header.key) + "=" +
                         std::string(base::as_text(header.value.value_or(base::View())));
@@ -370,7 +372,8 @@ TEST_F(ShareLeaders, DeadLettersCopyTheRecordsThatFitTheirTopic) {
     fetch("a");
     acknowledge("a", {0, 0, accept});
     acknowledge("a", {1, 3, reject});
-    EXPECT_THAT(dead_letters(600), testing::ElementsAre(StartsWith("1 "), StartsWith("null ")));
+    EXPECT_THAT(dead_letters(600),
+                testing::ElementsAre(StartsWith("1 "), StartsWith("null key=k ")));
     EXPECT_EQ(state.stored.start_offset, 3);
     EXPECT_THAT(dead_letters(600), testing::ElementsAre(StartsWith("3 ")));
     EXPECT_EQ(state.stored.start_offset, 4);
