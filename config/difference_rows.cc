@@ -186,6 +186,17 @@ constexpr DifferenceRow kDifferenceRows[] = {
              "below `min.insync.replicas`",
      .why = "A new leader would serve the deleted records",
      .test = "replication/partition_peers_test.cc::ADeletionIsAnsweredOnceWhoMayLeadNextHasMadeIt"},
+    {.name = "elections-by-logs",
+     .what = "Once the ELR is empty, the controller [compares the replicas' "
+             "logs](replication.md#elections). The last known ELR lists the replicas that have"
+             " crashed out of the ELR, where Kafka has the last leader",
+     .why = "The last leader may have lost acknowledged records that another replica has",
+     .test = "controller/decisions/log_election_test.cc::TwoWitnessesElectTheLongerLogImmediately"},
+    {.name = "cordoned-replicas",
+     .what = "A reassignment may keep a replica that is already on a cordoned broker",
+     .why = "A partition's other replicas can still be moved",
+     .test =
+         "controller/balancer/guards_test.cc::ACordonedBrokerKeepsItsReplicaThroughAReassignment"},
     {.name = "offsets-by-topic-id",
      .what = "A group's offsets for a deleted topic never apply to a new topic of that name, even "
              "after a crash during the deletion",

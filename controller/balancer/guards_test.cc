@@ -157,5 +157,15 @@ TEST_F(GuardsTest, EmptyingACordonedBrokerByHandPinsNothing) {
     EXPECT_FALSE(row().pinned);
 }
 
+TEST_F(GuardsTest, ACordonedBrokerKeepsItsReplicaThroughAReassignment) {
+    cluster.create("t", 1, 1);
+    const int kept = cluster.image()->topic("t")->partition(0)->leader.value;
+    const int cordoned = (kept + 1) % 5, other = (kept + 2) % 5;
+    for (const int id : {kept, cordoned})
+        cluster.configure(id, config::cordoned_log_dirs, config::all_log_dirs);
+    EXPECT_EQ(cluster.reassign("t", 0, {{kept, cordoned}}), ErrorCode::invalid_replica_assignment);
+    EXPECT_EQ(cluster.reassign("t", 0, {{kept, other}}), ErrorCode::none);
+}
+
 }  // namespace
 }  // namespace balancer

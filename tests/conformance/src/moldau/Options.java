@@ -23,6 +23,8 @@ final class Options {
     /** Kafka's authorizer reads them, so the broker does not declare them. */
     private static final Set<String> AUTHORIZER_OPTIONS = Set.of("super.users", "allow.everyone.if.no.acl.found");
     private static final SslManager KEYS = new SslManager();
+    /** Each call would create a new certificate, and clients trust only the last one. */
+    private static final Map<String, Object> SERVER_KEYS = KEYS.createSslConfig();
 
     private final ClusterConfig config;
     private final Collection<Node> brokers;
@@ -82,7 +84,7 @@ final class Options {
     /** With the users and keys that the tests' clients expect. */
     private void addSecurity(Map<String, String> options) {
         if (config.brokerSecurityProtocol() == SecurityProtocol.SSL) {
-            KEYS.createSslConfig().forEach((name, value) -> options.put(name, text(value)));
+            SERVER_KEYS.forEach((name, value) -> options.put(name, text(value)));
         } else if (config.brokerSecurityProtocol() == SecurityProtocol.SASL_PLAINTEXT) {
             options.put("sasl.enabled.mechanisms", "PLAIN");
             options.put(config.brokerListenerName().saslMechanismConfigPrefix("PLAIN") + "sasl.jaas.config",
