@@ -1,5 +1,6 @@
 // Counts the entries of a request, for RequestLimits::check().
 #pragma once
+#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <string_view>
@@ -33,10 +34,17 @@ struct OuterEntries {
     }
 };
 
+/// Or those of one group, if they are more: a group is not split into slices.
 template <class Request>
 size_t outer_entries(const Request& request) {
     OuterEntries entries;
     Request::fields(request, entries);
+    // Their limit on nested entries is meant for acknowledgements.
+    if constexpr (requires { request.share_session_epoch; })
+        for (const auto& topic : request.topics) entries.count += topic.partitions.size();
+    if constexpr (IsSliced<Request>)
+        for (const auto& entry : request.*Sliced<Request>::entries)
+            entries.count = std::max(entries.count, nested_entries(entry));
     return entries.count;
 }
 

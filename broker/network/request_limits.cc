@@ -18,16 +18,24 @@ RequestLimits base_limits(kafka::ApiKey key) {
         case consumer_group_describe:
         case share_group_describe:
         case describe_transactions:
+        case delete_groups:
             return {100'000, {16 * kMiB, 100'000}};
         case offset_fetch:
+        case describe_share_group_offsets:
+            return {20'000, {8 * kMiB, 500'000}};
+        // Some clients keep requesting every topic that they have ever used.
+        case metadata:
         case sync_group:
             return {40'000, {8 * kMiB, 40'000}};
+        // Each record that was delivered may have an acknowledgement of its own.
+        case share_fetch:
+        case share_acknowledge:
+            return {5000, {kafka::Budget::cap, 2'000'000}};
         // Above the controller's own limit of 10,000, which has an error code.
         case create_topics:
         case delete_topics:
         case create_acls:
         case delete_acls:
-        case delete_groups:
             return {10'100, {4 * kMiB, 40'000}};
         case create_partitions:
         case alter_partition_reassignments:
@@ -35,8 +43,6 @@ RequestLimits base_limits(kafka::ApiKey key) {
         case alter_configs:
         case incremental_alter_configs:
         case alter_link:
-        case share_fetch:
-        case share_acknowledge:
             return {5000, {3 * kMiB, 40'000}};
         case offset_commit:
         case txn_offset_commit:

@@ -143,16 +143,31 @@ bool try_relay(const CallPtr& call, const Request& request, std::shared_ptr<Resp
 }
 
 template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
+void audit_and_handle(CallPtr call, Request request, std::shared_ptr<Responder> responder,
+                      int32_t correlation) {
+    if constexpr (audit::Audited<Request, Response>)
+        responder = audited<Response>(*call, request, std::move(responder));
+    const auto version = call->version;
+    Handler(std::move(call), std::move(request),
+            Reply<Response>(std::move(responder), correlation, version));
+}
+
+template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
 void call_handler(CallPtr call, Request request, std::shared_ptr<Responder> responder,
                   int32_t correlation) {
     if (try_relay(call, request, responder)) return;
     // Only record batches stay where they were received.
     if constexpr (!std::is_same_v<Request, kafka::ProduceRequest>) call->frame = {};
-    if constexpr (audit::Audited<Request, Response>)
-        responder = audited<Response>(*call, request, std::move(responder));
-    const auto version = call->version;
-    handle_in_slices(Handler, std::move(call), std::move(request),
-                     Reply<Response>(std::move(responder), correlation, version));
+    constexpr auto serve = audit_and_handle<Request, Response, Handler>;
+    if constexpr (IsSliced<Request>) {
+        if (exceeds_a_slice(request)) {
+            Reply<Response> reply(std::move(responder), correlation, call->version);
+            return std::make_shared<Slices<Request, Response>>(serve, std::move(call),
+                                                               std::move(request), std::move(reply))
+                ->serve_next();
+        }
+    }
+    serve(std::move(call), std::move(request), std::move(responder), correlation);
 }
 
 template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "broker/requests/call.h"
+#include "kafka/header.h"
 #include "kafka/messages/consumer_group_describe.h"
 #include "kafka/messages/delete_groups.h"
 #include "kafka/messages/describe_configs.h"
@@ -54,24 +55,46 @@ const std::string& entry_name(const Entry& entry) {
     else return entry;
 }
 
-/// Where the slice that begins at `first` ends. Long names count as several entries.
+/// The topics and partitions that a request names for one group.
+template <class Entry>
+size_t nested_entries(const Entry& entry) {
+    size_t count = 0;
+    if constexpr (requires { entry.topics; }) {
+        if (!entry.topics) return 0;
+        for (const auto& topic : *entry.topics) {
+            if constexpr (requires { topic.partitions; }) count += 1 + topic.partitions.size();
+            else count += 1 + topic.partition_indexes.size();
+        }
+    }
+    return count;
+}
+
+/// Where the slice that begins at `first` ends. Large entries count as several.
 template <class Entries>
 size_t slice_end(const Entries& entries, size_t first, size_t slice_size) {
-    constexpr size_t bytes_per_entry = 256;
+    constexpr size_t bytes_per_entry = 256, nested_per_entry = 4;
     size_t end = first;
     for (size_t size = 0; end < entries.size() && size < slice_size; ++end)
-        size += 1 + entry_name(entries[end]).size() / bytes_per_entry;
+        size += 1 + entry_name(entries[end]).size() / bytes_per_entry +
+                nested_entries(entries[end]) / nested_per_entry;
     return end;
 }
 
+template <IsSliced Request>
+bool exceeds_a_slice(const Request& request) {
+    const auto& entries = request.*Sliced<Request>::entries;
+    return slice_end(entries, 0, Sliced<Request>::slice_size) < entries.size();
+}
+
+/// Each slice is served, and audited, as a request of its own.
 template <class Request, class Response>
-class Slices final : public ResponseSink<Response>,
+class Slices final : public Responder,
                      public std::enable_shared_from_this<Slices<Request, Response>> {
   public:
-    using Handler = void (*)(CallPtr, Request, Reply<Response>);
+    using Serve = void (*)(CallPtr, Request, std::shared_ptr<Responder>, int32_t correlation);
 
-    Slices(Handler handler, CallPtr call, Request request, Reply<Response> reply)
-        : handler_(handler),
+    Slices(Serve serve, CallPtr call, Request request, Reply<Response> reply)
+        : serve_(serve),
           call_(std::move(call)),
           entries_(std::exchange(request.*Lists::entries, {})),
           empty_request_(std::move(request)),
@@ -81,21 +104,30 @@ class Slices final : public ResponseSink<Response>,
         Request slice = empty_request_;
         const size_t end = slice_end(entries_, next_, Lists::slice_size);
         for (; next_ < end; ++next_) (slice.*Lists::entries).push_back(std::move(entries_[next_]));
-        handler_(call_, std::move(slice), Reply<Response>(this->shared_from_this()));
+        slice_version_ = call_->version;  // which a handler may lower
+        serve_(call_, std::move(slice), this->shared_from_this(), 0);
     }
 
-    void receive(const Response& part, std::vector<std::vector<storage::FileSlice>>) override {
-        parts_.push_back(part);
-        if (next_ == entries_.size()) return respond_with_all();
-        if (is_open())
-            call_->local.shard.post([self = this->shared_from_this()] { self->serve_next(); });
+    void respond(kafka::Encoded frame, std::vector<std::vector<storage::FileSlice>>) override {
+        add_part(base::View(frame.bytes).subspan(kafka::frame_size_bytes));
     }
+    void respond(Frame frame) override { add_part(frame.bytes); }
     void no_response() override { reply_.none(); }
     void close(const std::string& why) override { reply_.close(why); }
     bool is_open() const override { return reply_.is_open(); }
 
   private:
     using Lists = Sliced<Request>;
+
+    void add_part(base::View frame) {
+        const auto header = kafka::read_response_header(frame, Request::api, slice_version_);
+        auto part = kafka::decode<Response>(frame, slice_version_, kafka::Budget{});
+        if (!header.ok() || !part.ok()) return close("a part of its response is too large");
+        parts_.push_back(*std::move(part));
+        if (next_ == entries_.size()) return respond_with_all();
+        if (is_open())
+            call_->local.shard.post([self = this->shared_from_this()] { self->serve_next(); });
+    }
 
     void respond_with_all() {
         constexpr size_t rows_per_slice = 1000;  // or fewer that are larger
@@ -108,26 +140,14 @@ class Slices final : public ResponseSink<Response>,
         });
     }
 
-    const Handler handler_;
+    const Serve serve_;
     const CallPtr call_;
     std::remove_cvref_t<decltype(std::declval<Request>().*Lists::entries)> entries_;
     const Request empty_request_;
     Reply<Response> reply_;
     std::vector<Response> parts_;
     size_t next_ = 0;
+    kafka::Version slice_version_ = 0;
 };
-
-/// Calls the handler once, unless the request is longer than a slice.
-template <class Request, class Response>
-void handle_in_slices(void (*handler)(CallPtr, Request, Reply<Response>), CallPtr call,
-                      Request request, Reply<Response> reply) {
-    if constexpr (IsSliced<Request>)
-        if (const auto& entries = request.*Sliced<Request>::entries;
-            slice_end(entries, 0, Sliced<Request>::slice_size) < entries.size())
-            return std::make_shared<Slices<Request, Response>>(handler, std::move(call),
-                                                               std::move(request), std::move(reply))
-                ->serve_next();
-    handler(std::move(call), std::move(request), std::move(reply));
-}
 
 }  // namespace broker

@@ -18,12 +18,14 @@ from tests.support.wire import APIS, Body, request
 # Entries of the outer arrays, entries in all, and MiB.
 DEFAULT_LIMITS = (5000, 5000, 2)
 LIMITS = {api: limits for apis, limits in {
-    "FindCoordinator DescribeGroups ConsumerGroupDescribe ShareGroupDescribe DescribeTransactions":
+    "FindCoordinator DescribeGroups ConsumerGroupDescribe ShareGroupDescribe DescribeTransactions DeleteGroups":
         (100_000, 100_000, 16),
-    "OffsetFetch SyncGroup": (40_000, 40_000, 8),
-    "CreateTopics DeleteTopics CreateAcls DeleteAcls DeleteGroups": (10_100, 40_000, 4),
-    "CreatePartitions AlterPartitionReassignments DescribeConfigs AlterConfigs IncrementalAlterConfigs AlterLink "
-    "ShareFetch ShareAcknowledge": (5000, 40_000, 3),
+    "OffsetFetch DescribeShareGroupOffsets": (20_000, 20_000, 8),
+    "Metadata SyncGroup": (40_000, 40_000, 8),
+    "ShareFetch ShareAcknowledge": (5000, 2_000_000, 64),
+    "CreateTopics DeleteTopics CreateAcls DeleteAcls": (10_100, 40_000, 4),
+    "CreatePartitions AlterPartitionReassignments DescribeConfigs AlterConfigs IncrementalAlterConfigs AlterLink":
+        (5000, 40_000, 3),
     "OffsetCommit TxnOffsetCommit": (5000, 5000, 4),
     "JoinGroup": (100, 5000, 4)}.items() for api in apis.split()}
 MAX_REQUEST_BYTES = 100 << 20

@@ -49,8 +49,8 @@ def new_topic(client, name):
 
 
 def test_too_many_entries(broker, client):
-    assert client.call(many_topics(5000)).data
-    assert refused(broker.port, request(many_topics(6000)))
+    assert client.call(many_topics(40_000)).data
+    assert refused(broker.port, request(many_topics(41_000)))
     wait_until(lambda: "entries; split it into smaller ones" in broker.log(), "the log names the cause")
 
 
@@ -68,7 +68,7 @@ def test_the_limits_can_be_switched_off(tmp_path):
     try:
         cluster.start("--set=disabled.differences=request-limits")
         with cluster.connect() as connection:
-            assert connection.call(many_topics(6000)).data
+            assert connection.call(many_topics(41_000)).data
     finally:
         cluster.close()
 
@@ -80,6 +80,22 @@ def test_a_long_list_gets_one_response_with_every_row(client):
         return name
     names = [f"group-{number}" for number in range(7500)]
     assert sorted(client.call(describe_groups(names)).array(described_group)) == sorted(names)
+
+
+def test_one_request_may_delete_many_groups(client):
+    names = [f"absent-{number}" for number in range(13_000)]
+    response = client.call(Body("DeleteGroups", 0).length(len(names)).raw(b"".join(
+        Body("DeleteGroups", 0).string(name).bytes for name in names)))
+    response.i32()
+    assert sorted(name for name, _ in response.array(lambda row: (row.string(), row.i16()))) == sorted(names)
+
+
+def test_the_offsets_of_many_groups_are_fetched_by_one_request(client):
+    topics = Body("OffsetFetch", 8).length(1).string("bystander").array(range(100), Body.i32).tags().tags().bytes
+    response = client.call(Body("OffsetFetch", 8).length(450).raw(b"".join(
+        Body("OffsetFetch", 8).string(f"monitored-{number}").bytes + topics for number in range(450))).i8(0).tags())
+    response.i32()
+    assert response.length() == 450
 
 
 def test_small_batches_do_not_overtake_a_large_one(client):
