@@ -49,12 +49,13 @@ TEST_F(ApiTest, AnnotationsWithoutATextApplyToTheLatestVersion) {
     EXPECT_EQ(add("cart", "", kTags), "42201");
     add("item", kItem);
     add("cart", kCart, kItemReference);
+    const std::string reference_and_tags = kItemReference + ',' + kTags;
     for (int i = 0; i < 2; ++i) {
         const std::string added =
             send(http::Method::post, "/subjects/cart/versions", '{' + kTags + '}');
         EXPECT_EQ(id_and_version(added), "id 3 version 2");
         EXPECT_EQ(text_in(added, "schema"), kCart);
-        EXPECT_THAT(added, HasSubstr(kItemReference + ',' + kTags));
+        EXPECT_THAT(added, HasSubstr(reference_and_tags));
     }
     EXPECT_EQ(add("cart", ""), "42201");
 }
