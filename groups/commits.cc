@@ -90,7 +90,8 @@ kafka::OffsetFetchResponse single_group(
     kafka::OffsetFetchResponse::OffsetFetchResponseGroup group) {
     kafka::OffsetFetchResponse response;
     response.error_code = group.error_code;
-    if (group.error_code != ErrorCode::none && asked.topics) {
+    if (group.error_code != ErrorCode::none) {
+        if (!asked.topics) return response;
         // Versions 0 and 1 have room for an error in partitions only.
         for (const auto& topic : *asked.topics) {
             auto& to = response.topics.emplace_back();
