@@ -107,7 +107,7 @@ TEST_F(WriterTest, TheQueueIsBounded) {
     a.add(1);
     pass(10);
     FakeBroker::Pending last, beyond;
-    for (size_t i = 1; i < Writer::kMaxWaiting; ++i) last = a.add(2);
+    for (size_t i = 0; i < Writer::kMaxWaiting; ++i) last = a.add(2);
     beyond = a.add(2);
     pass(10);
     EXPECT_TRUE(absl::IsUnknown(last->status()));

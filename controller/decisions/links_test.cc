@@ -34,6 +34,21 @@ class LinksTest : public testing::Test {
                 .source_cluster_id = "source",
                 .options = {{"bootstrap.servers", "kafka:9092"}, {"sasl.jaas.config", "s3cret"}}};
     }
+    /// Upgrades the brokers first. The level itself is not committed.
+    kafka::UpdateFeaturesResponse downgrade(int16_t level) {
+        const metadata::Image before = *cluster_.image();
+        for (const auto& [id, broker] : before.brokers()) {
+            metadata::Broker upgraded = *broker;
+            upgraded.features = metadata::supported_features();
+            cluster_.replay({metadata::broker_record(upgraded)});
+        }
+        kafka::UpdateFeaturesRequest request;
+        auto& update = request.feature_updates.emplace_back();
+        update.feature = metadata::kMetadataVersion;
+        update.max_version_level = level;
+        update.allow_downgrade = true;
+        return update_features(cluster_.state(), {}, request).response;
+    }
     void set_level(int16_t level) {
         cluster_.replay({metadata::feature_record(metadata::kMetadataVersion, level)});
     }
@@ -247,21 +262,10 @@ TEST_F(LinksTest, TheLevelStaysWhileATopicWasCopied) {
     act(Action::failover);
     report(0, {.kind = Kind::stopped, .offset = 0});
     EXPECT_EQ(act(Action::remove), Code::none);
-    const metadata::Image before = *cluster_.image();
-    for (const auto& [id, broker] : before.brokers()) {
-        metadata::Broker upgraded = *broker;
-        upgraded.features = metadata::supported_features();
-        cluster_.replay({metadata::broker_record(upgraded)});
-    }
-    kafka::UpdateFeaturesRequest request;
-    auto& update = request.feature_updates.emplace_back();
-    update.feature = metadata::kMetadataVersion;
-    update.max_version_level = metadata::kLevelWithLinks - 1;
-    update.allow_downgrade = true;
-    EXPECT_THAT(*update_features(cluster_.state(), {}, request).response.error_message,
+    EXPECT_THAT(*downgrade(metadata::kLevelWithLinks - 1).error_message,
                 testing::HasSubstr("topics that links copied"));
     delete_orders();
-    EXPECT_EQ(update_features(cluster_.state(), {}, request).response.error_code, Code::none);
+    EXPECT_EQ(downgrade(metadata::kLevelWithLinks - 1).error_code, Code::none);
 }
 
 TEST_F(LinksTest, EncryptedSecretsExistOnlyFromLevel13) {
@@ -279,12 +283,7 @@ TEST_F(LinksTest, EncryptedSecretsExistOnlyFromLevel13) {
     EXPECT_EQ(alter(encrypting).error_code, Code::none);
     EXPECT_THAT(encrypted_options(), testing::ElementsAre("sasl.jaas.config"));
 
-    kafka::UpdateFeaturesRequest request;
-    auto& update = request.feature_updates.emplace_back();
-    update.feature = metadata::kMetadataVersion;
-    update.max_version_level = metadata::kLevelWithLinks;
-    update.allow_downgrade = true;
-    EXPECT_THAT(update_features(cluster_.state(), {}, request).response.error_message,
+    EXPECT_THAT(downgrade(metadata::kLevelWithLinks).error_message,
                 testing::Optional(testing::HasSubstr("link old has encrypted credentials")));
 }
 
