@@ -50,13 +50,13 @@ size_t outer_entries(const Request& request) {
 
 template <class Topic>
 size_t repeated_partitions(const std::vector<Topic>& topics) {
-    absl::flat_hash_set<std::tuple<std::string_view, uint64_t, uint64_t, int32_t>> seen;
+    absl::flat_hash_set<std::tuple<std::string_view, base::Uuid, int32_t>> seen;
     size_t count = 0;
     for (const Topic& topic : topics) {
         base::Uuid id;
         if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
         const auto add = [&](int32_t index) {
-            if (!seen.emplace(topic.name, id.hi, id.lo, index).second) ++count;
+            if (!seen.emplace(topic.name, id, index).second) ++count;
         };
         if constexpr (requires { topic.partition_indexes; })
             for (const int32_t index : topic.partition_indexes) add(index);

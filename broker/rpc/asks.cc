@@ -250,16 +250,14 @@ bool RecordsIn::read_header(base::View bytes) {
     return fields.ok() && base::valid_utf8(header.key);
 }
 
-base::Status batch_too_large() {
-    return base::invalid("the records make a batch of more than " +
-                         std::to_string(kMostBatchBytes) + " bytes; send them in several requests");
-}
-
 base::Result<base::Bytes> batch_of(base::View message, base::TimestampMs now) {
     kafka::BatchBuilder builder;
     RecordsIn records(message);
     while (records.next()) {
-        if (builder.size() > kMostBatchBytes) return batch_too_large();
+        if (builder.size() > kMostBatchBytes)
+            return base::invalid("the records make a batch of more than " +
+                                 std::to_string(kMostBatchBytes) +
+                                 " bytes; send them in several requests");
         auto record = records.record();
         if (record.timestamp < 0) record.timestamp = now;
         builder.add(record);

@@ -72,7 +72,6 @@ class RecordsIn {
 
 /// What the records of one message may make in a batch, so that the leader can be sent it.
 inline constexpr size_t kMostBatchBytes = 20 << 20;
-base::Status batch_too_large();
 /// One batch of the message's records; what has no timestamp gets `now`.
 base::Result<base::Bytes> batch_of(base::View message, base::TimestampMs now);
 /// The partition out of `count` that the keys of the message's records lead to; nothing if none

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <span>
 #include <utility>
 
@@ -22,6 +23,8 @@ constexpr size_t kSmallBytes = 16 << 10;
 /// Records are used where they were received if their pieces have so much on average. gRPC reads
 /// into blocks, each of which stays as long as one of its pieces is used.
 constexpr size_t kLeastPiece = 4 << 10;
+/// Each is visited several times, in one turn of the shard.
+constexpr size_t kMaxFields = 120'000;
 
 /// Where a field is: its tag, and what it holds.
 struct Place {
@@ -37,14 +40,12 @@ struct Needs {
 };
 
 /// Goes through the fields of a Produce where they are. What can't be read is refused later.
-base::Result<Needs> needs_of(const base::Pieces& message) {
+base::Result<Needs> needs_of(const base::Pieces& message, size_t max_fields) {
     using Produce = moldau::broker::v1::ProduceRequest;
     // What a record takes in a batch beside its own bytes.
     constexpr size_t most = 24;
     base::FieldReader fields(message);
     Needs out;
-    // Each is visited several times, in one turn of the shard.
-    constexpr size_t max_fields = 120'000;
     size_t field_count = 0;
     const auto at = [&] { return message.size() - fields.remaining(); };
     for (size_t begin = 0; fields.next(); begin = at()) {
@@ -104,12 +105,21 @@ std::shared_ptr<Message> take_out(std::shared_ptr<Message> message, io::MemoryHo
 
 }  // namespace
 
+MessageReader::MessageReader(Memory& memory, io::Shard& shard,
+                             const config::Differences& differences, Records where)
+    : memory_(memory),
+      shard_(shard),
+      max_fields_(differences.applies(config::Difference::request_limits)
+                      ? kMaxFields
+                      : std::numeric_limits<size_t>::max()),
+      where_(where) {}
+
 void MessageReader::read(grpc::ByteBuffer& from, Done done) {
     const size_t size = from.Length();
     auto message = std::make_shared<Message>();
     if (const auto status = message->received.take(from); !status.ok()) return done(status);
     if (size <= kSmallBytes) return done(take_out(std::move(message), {}));
-    const auto needs = needs_of(base::Pieces(std::span(message->received.pieces())));
+    const auto needs = needs_of(base::Pieces(std::span(message->received.pieces())), max_fields_);
     if (!needs.ok()) return done(needs.status());
     auto& budget = needs->forwarded ? memory_.forwarded : memory_.requests;
     const size_t bytes = size + needs->batch_bytes;

@@ -7,6 +7,7 @@
 #include "base/function.h"
 #include "base/status.h"
 #include "broker/shard/memory.h"
+#include "config/differences.h"
 #include "replication/streams/buffers.h"
 
 namespace grpc {
@@ -32,11 +33,11 @@ class MessageReader {
   public:
     /// Where the records of a long batch may lie in the message.
     enum class Records : uint8_t { in_bytes, where_received };
-    MessageReader(Memory& memory, io::Shard& shard, Records where = Records::in_bytes)
-        : memory_(memory), shard_(shard), where_(where) {}
+    MessageReader(Memory& memory, io::Shard& shard, const config::Differences& differences,
+                  Records where = Records::in_bytes);
 
     /// `done` is called now or later, unless cancel() comes before.
-    /// `from` is emptied at once. kInvalidArgument: its records are too many for a batch.
+    /// `from` is emptied at once. kInvalidArgument: it has too many records or other entries.
     /// kResourceExhausted: too much is received and waits already.
     using Done = base::Function<void(base::Result<std::shared_ptr<Message>>)>;
     void read(grpc::ByteBuffer& from, Done done);
@@ -45,6 +46,7 @@ class MessageReader {
   private:
     Memory& memory_;
     io::Shard& shard_;
+    const size_t max_fields_;
     const Records where_;
     std::shared_ptr<Message> waiting_;  // for memory
     io::MemoryHold received_;           // while it waits

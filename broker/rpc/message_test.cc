@@ -28,7 +28,7 @@ class MessageReaderTest : public testing::Test {
 
     io::FakeShards shards;
     Memory memory{16 * mib};
-    MessageReader reader{memory, shards.at(0)};
+    MessageReader reader{memory, shards.at(0), {}};
     std::optional<base::Result<std::shared_ptr<Message>>> result;
 };
 
@@ -59,6 +59,15 @@ TEST_F(MessageReaderTest, RefusesMoreRecordsThanFitIntoABatch) {
     ASSERT_TRUE(result);
     EXPECT_TRUE(absl::IsInvalidArgument(result->status())) << result->status();
     EXPECT_EQ(memory.requests.reserved_in_total(), 0u);
+}
+
+TEST_F(MessageReaderTest, TakesAnyNumberOfRecordsWithoutRequestLimits) {
+    const std::string disabled = "request-limits";
+    MessageReader unlimited{memory, shards.at(0), config::Differences({&disabled, 1})};
+    auto message = empty_records(200'000);
+    unlimited.read(message, [this](auto read) { result = std::move(read); });
+    ASSERT_TRUE(result && result->ok());
+    EXPECT_EQ((**result)->bytes.size(), 400'003u);
 }
 
 TEST_F(MessageReaderTest, WaitsForMemory) {
@@ -121,7 +130,7 @@ class BatchReaderTest : public testing::Test {
 
     io::FakeShards shards;
     Memory memory{16 * mib};
-    MessageReader reader{memory, shards.at(0), MessageReader::Records::where_received};
+    MessageReader reader{memory, shards.at(0), {}, MessageReader::Records::where_received};
     const base::Bytes batch = kafka::sample_batch(60, 1000);
 };
 

@@ -18,7 +18,7 @@ class ServerCall : public Reactor, protected Work {
         : Work(call.calls, std::move(call.pass)),
           client_(std::move(call.client)),
           call_(call.context),
-          reader_(host().services.memory, shard(), records) {}
+          reader_(host().services.memory, shard(), host().services.settings.differences, records) {}
 
     Reactor* start() {
         shard().post([this] { begin() ? serve() : finish(base::unavailable(not_taken)); });
