@@ -65,6 +65,8 @@ TEST(AvroCompatibility, ALogicalTypeMustKeepItsMeaningAndItsValues) {
         {decimal(6, 2), decimal(9, 2)},
         {fixed_decimal(8, 9, 4), fixed_decimal(8, 9, 2)},
         {decimal(6, 2), "'bytes'"},
+        {"'string'", decimal(6, 2)},
+        {"['null','string']", logical("bytes", "big-decimal")},
         {logical("string", "uuid"), "'string'"},
         {micros, millis},
         {logical("long", "local-timestamp-millis"), millis},

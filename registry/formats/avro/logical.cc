@@ -237,6 +237,10 @@ bool keeps_meaning(const Type& reader, const Type& writer) {
         return read.kind == written.kind && read.scale == written.scale &&
                read.precision >= written.precision;
     if (restricts_values(reader)) return false;
+    // The bytes of a decimal are not its digits.
+    if (reader.kind == Kind::String && writer.kind == Kind::Bytes &&
+        written.kind != LogicalKind::None)
+        return false;
     if (logical_name(reader).empty() || logical_name(writer).empty()) return true;
     // Programs may know a logical type that the specification does not.
     return logical_name(reader) == logical_name(writer) && scale_text(reader) == scale_text(writer);
