@@ -19,8 +19,10 @@ struct GroupDelete {
     base::Status run() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         if (!topics.empty()) return delete_offsets(client);
-        for (const std::string& group : groups)
+        for (const std::string& group : groups) {
+            client.set_deadline(common.deadline());  // a long list may outlast --timeout
             RETURN_IF_ERROR(client.retry([&] { return delete_group(client, group); }));
+        }
         print_done(common.format, groups, "deleted");
         return base::ok();
     }
@@ -28,6 +30,7 @@ struct GroupDelete {
     base::Status delete_offsets(KafkaClient& client) const {
         ASSIGN_OR_RETURN(const auto found, find_topics(client, topics));
         for (const std::string& name : groups) {
+            client.set_deadline(common.deadline());
             ASSIGN_OR_RETURN(const auto group,
                              client.retry([&] { return describe_group(client, name); }));
             for (const Topic& topic : found)
