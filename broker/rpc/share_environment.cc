@@ -1,5 +1,7 @@
 #include "broker/rpc/share_environment.h"
 
+#include <spdlog/spdlog.h>
+
 #include <chrono>
 #include <utility>
 
@@ -137,6 +139,9 @@ void ShareEnvironment::build(Local& local, share::DeadLetterRequest request, Don
 void ShareEnvironment::produce(Local& local, const metadata::Topic& topic,
                                base::PartitionIndex source, share::DeadLetterBatch batch,
                                Done done) {
+    if (batch.too_large > 0 && local.refusals.should_log(topic.name, local.shard.now()))
+        spdlog::warn("[{}] dead letters lack values that exceed the topic's max.message.bytes",
+                     topic.name);
     auto memory = services_.memory.responses.reserve(batch.bytes.size());
     if (!memory)
         return done(kafka::Error{kafka::ErrorCode::throttling_quota_exceeded,

@@ -38,7 +38,7 @@ struct Local {
     /// Uses the ACLs of `image` once one is applied. If unset, all requests are allowed.
     std::optional<rights::Authorizer> authorizer;
     DecisionCache decisions;
-    LogLimiter refusals;  // limits the logging of denials
+    LogLimiter refusals;  // limits the logging of denials and of what did not fit
     Departures departures;
     /// Makes the image this shard's current one.
     void apply_image(metadata::ImagePtr next) {

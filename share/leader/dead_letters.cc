@@ -53,7 +53,7 @@ class DeadLetterBuilder {
             if (!done() && next_ == reader.record().offset) add(reader.record());
         }
     }
-    DeadLetterBatch build() && { return {std::move(builder_).build(), end_}; }
+    DeadLetterBatch build() && { return {std::move(builder_).build(), end_, too_large_}; }
 
   private:
     void add(const kafka::Record& source) {
@@ -72,12 +72,14 @@ class DeadLetterBuilder {
                                              : "Offset delivery count exceeded the threshold.")},
         }};
         kafka::NewRecord record{now_, source.key, source.value, headers};
+        const size_t whole_size = size_of(record);
         for (auto* part : {&record.value, &record.key})
             if (kafka::batch_header_size + size_of(record) > max_bytes_) part->reset();
         full_ = !builder_.empty() &&
                 builder_.size() + size_of(record) > std::min(max_bytes_, kDeadLetterBatchBytes);
         if (full_) return;
         builder_.add(record);
+        if (size_of(record) < whole_size) ++too_large_;
         end_ = ++next_;
         if (next_ <= letters.last_offset) return;
         left_ = left_.subspan(1);
@@ -101,6 +103,7 @@ class DeadLetterBuilder {
     std::span<const DeadLetters> left_;
     base::Offset next_;
     base::Offset end_ = 0;
+    size_t too_large_ = 0;
     bool full_ = false;
     kafka::BatchBuilder builder_;
 };

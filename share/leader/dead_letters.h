@@ -12,6 +12,7 @@ namespace share {
 struct DeadLetterBatch {
     base::Bytes bytes;
     base::Offset end = 0;  // the offset after its last dead letter
+    size_t too_large = 0;  // those whose key or value did not fit
 };
 
 /// Builds a record batch of the request's first dead letters, at least one, with the headers of

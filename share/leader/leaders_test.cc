@@ -105,6 +105,7 @@ class ShareLeaders : public testing::Test {
                         std::string(base::as_text(header.value.value_or(base::View())));
             texts.push_back(text);
         }
+        too_large += built->too_large;
         auto done = std::move(environment.dead_letters.front().second);
         environment.dead_letters.pop_front();
         done(built->end);
@@ -124,6 +125,7 @@ class ShareLeaders : public testing::Test {
     std::shared_ptr<Waiter> waiter;
     bool woken = false;
     int drained = 0;
+    size_t too_large = 0;
     Fetched fetched;
     std::vector<kafka::ErrorCode> results;
 };
@@ -377,6 +379,7 @@ TEST_F(ShareLeaders, DeadLettersCopyTheRecordsThatFitTheirTopic) {
     EXPECT_EQ(state.stored.start_offset, 3);
     EXPECT_THAT(dead_letters(600), testing::ElementsAre(StartsWith("3 ")));
     EXPECT_EQ(state.stored.start_offset, 4);
+    EXPECT_EQ(too_large, 1U);
 }
 
 TEST_F(ShareLeaders, DeadLettersOfDeletedRecordsHaveOnlyHeaders) {

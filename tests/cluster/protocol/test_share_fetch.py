@@ -92,3 +92,15 @@ def test_sessions_work_behind_one_address_and_end_with_their_connection(three):
         wait_until(lambda: bob.fetch(wait_ms=100).error == SESSION_NOT_FOUND, "the session at the old leader ends")
         bob = Member(other, GROUP, "bob", topic)
         assert wait_until(lambda: bob.fetch().acquired, "the new leader serves") == [(4, 9, 2)]
+
+
+def test_a_request_may_acknowledge_each_record_separately_and_large_values_are_reported(three):
+    topic = start(three)
+    three("topic", "create", "dlq.jobs", "-c", "errors.deadletterqueue.group.enable=true", "-c", "max.message.bytes=500")
+    three.produce("jobs", ["x" * 600])
+    with three.connect(1) as connection:
+        ann = Member(connection, GROUP, "ann", topic)
+        assert ann.fetch(max_records=11).acquired == [(0, 10, 1)]
+        assert ann.acknowledge(*((offset, offset, ACCEPT) for offset in range(11, 200_000))) == INVALID_RECORD_STATE
+        assert ann.acknowledge((10, 10, REJECT)) == 0
+    wait_until(lambda: "[dlq.jobs] dead letters lack values" in three.log(1), "the leader warns")
