@@ -1,6 +1,7 @@
 #include "base/options.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
 
@@ -271,11 +272,26 @@ std::string OptionTable::nearest(std::string_view name) const {
     return nearest_name(name, names, max_distance);
 }
 
+namespace {
+
+/// At most the edit distance, and much quicker: the characters of one text that the other lacks.
+size_t min_edit_distance(std::string_view a, std::string_view b) {
+    std::array<int16_t, 256> counts{};
+    for (const char c : a) ++counts[static_cast<uint8_t>(c)];
+    size_t common = 0;
+    for (const char c : b) common += counts[static_cast<uint8_t>(c)]-- > 0 ? 1 : 0;
+    return std::max(a.size(), b.size()) - common;
+}
+
+}  // namespace
+
 std::string nearest_name(std::string_view name, const std::vector<std::string_view>& candidates,
                          size_t max_distance) {
     size_t best = max_distance + 1;
     std::string_view found;
     for (const std::string_view candidate : candidates) {
+        const auto [shorter, longer] = std::minmax({name.size(), candidate.size()});
+        if (longer - shorter >= best || min_edit_distance(name, candidate) >= best) continue;
         const size_t distance = edit_distance(name, candidate);
         if (distance >= best) continue;
         best = distance;

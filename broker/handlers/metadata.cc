@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/container/flat_hash_set.h"
 #include "broker/handlers/auto_create_topics.h"
 #include "broker/handlers/handlers.h"
 #include "broker/replicas/awaited_elections.h"
@@ -111,10 +112,12 @@ MetadataResponse answer(const Call& call, const MetadataRequest& request,
                 response.topics.push_back(describe(call, *topic, operations));
         return response;
     }
-    std::set<std::pair<std::string, base::Uuid>> told;
+    absl::flat_hash_set<std::pair<std::string_view, base::Uuid>> told(request.topics->size());
+    response.topics.reserve(request.topics->size());
     for (const auto& asked : *request.topics) {
         // Each once, or a small request could ask for a huge answer.
-        if (!told.emplace(asked.name.value_or(""), asked.topic_id).second) continue;
+        const auto name = asked.name ? std::string_view(*asked.name) : std::string_view();
+        if (!told.emplace(name, asked.topic_id).second) continue;
         response.topics.push_back(describe(call, asked, operations, failures));
     }
     return response;

@@ -22,6 +22,8 @@ using kafka::ShareFetchRequest;
 using kafka::ShareFetchResponse;
 
 constexpr auto kShareFetchRights = share_rights(kafka::ApiKey::share_fetch);
+/// So that one request can acknowledge each of them separately, within its limits.
+constexpr int32_t kMaxShareFetchRecords = 50'000;
 
 /// One ShareFetch. Its acknowledgements are written while it acquires records, and the response
 /// waits for both.
@@ -118,7 +120,7 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
         }
         collect();
         if (request_.max_records <= 0 || request_.max_bytes <= 0) return finish_part();
-        records_left_ = request_.max_records;
+        records_left_ = std::min(request_.max_records, kMaxShareFetchRecords);
         max_bytes_ = std::min({static_cast<uint32_t>(request_.max_bytes),
                                call_->services.settings.fetch_max_bytes,
                                max_burst(*call_, rights::Quota::consumer_byte_rate)});

@@ -1,5 +1,6 @@
 #include "broker/network/audited.h"
 
+#include <deque>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,17 @@
 namespace broker {
 
 namespace {
+
+constexpr size_t kDenialsPerTurn = 2000;
+
+void record_in_later_turns(const Local& local, std::deque<audit::Event> events) {
+    if (events.empty()) return;
+    local.shard.post([&local, events = std::move(events)]() mutable {
+        for (size_t i = 0; i < kDenialsPerTurn && !events.empty(); ++i, events.pop_front())
+            record_audit_event(local, std::move(events.front()));
+        record_in_later_turns(local, std::move(events));
+    });
+}
 
 class AuditingResponder final : public Responder {
   public:
@@ -53,6 +65,8 @@ class AuditingResponder final : public Responder {
     /// Returns whether any event is of Category::changes.
     bool record(base::View response) {
         bool changed = false;
+        size_t denials = 0;
+        std::deque<audit::Event> postponed;
         const auto add = [&](audit::Change change) {
             const bool known = change.error && !response.empty();
             audit::Event event{
@@ -65,10 +79,12 @@ class AuditingResponder final : public Responder {
                 .details = std::move(change.details)};
             const bool denied = event.outcome == audit::Outcome::denied;
             if (denied ? !audit::denials_are_in_response(api_.key) : dry_run_) return;
+            if (denied && ++denials > kDenialsPerTurn) return postponed.push_back(std::move(event));
             changed = changed || audit::category_of(event) == audit::Category::changes;
             record_audit_event(local_, std::move(event));
         };
         std::exchange(describe_, nullptr)(response, {*image_, add});
+        record_in_later_turns(local_, std::move(postponed));
         return changed;
     }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_set.h"
+#include "broker/network/request_limits.h"
 #include "broker/network/slices.h"
 
 namespace broker {
@@ -93,6 +94,17 @@ size_t repeated_entries(const Request& request) {
     } else {
         return 0;
     }
+}
+
+template <class Request>
+EntryCounts count_entries(const Request& request) {
+    EntryCounts counts{outer_entries(request), repeated_entries(request)};
+    if constexpr (requires { request.share_session_epoch; })
+        for (const auto& topic : request.topics)
+            for (const auto& partition : topic.partitions)
+                for (const auto& batch : partition.acknowledgement_batches)
+                    counts.acknowledge_types += batch.acknowledge_types.size();
+    return counts;
 }
 
 }  // namespace broker

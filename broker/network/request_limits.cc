@@ -30,7 +30,7 @@ RequestLimits base_limits(kafka::ApiKey key) {
         // Each record that was delivered may have an acknowledgement of its own.
         case share_fetch:
         case share_acknowledge:
-            return {5000, {kafka::Budget::cap, 2'000'000}};
+            return {5000, {8 * kMiB, 120'000}};
         // Above the controller's own limit of 10,000, which has an error code.
         case create_topics:
         case delete_topics:
@@ -73,11 +73,14 @@ RequestLimits RequestLimits::none(size_t body_bytes) {
     return {std::numeric_limits<size_t>::max(), kafka::Budget::of_frame(body_bytes)};
 }
 
-base::Status RequestLimits::check(size_t outer, size_t repeated) const {
-    if (outer > outer_entries)
+base::Status RequestLimits::check(const EntryCounts& counts) const {
+    if (counts.outer > outer_entries)
         return base::invalid("the request lists more than " + std::to_string(outer_entries) +
                              " entries; split it into smaller ones");
-    if (repeated > repeats)
+    if (counts.acknowledge_types > budget.entries)
+        return base::invalid("the request has more than " + std::to_string(budget.entries) +
+                             " acknowledgements; commit more often, or lower max.poll.records");
+    if (counts.repeated > repeats)
         return base::invalid("more than " + std::to_string(repeats) +
                              " entries are repeated; send each once");
     return base::ok();

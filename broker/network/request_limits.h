@@ -8,6 +8,13 @@
 
 namespace broker {
 
+struct EntryCounts {
+    size_t outer = 0;
+    size_t repeated = 0;
+    /// Each takes one byte, which the decoder does not count, and may become a range of its own.
+    size_t acknowledge_types = 0;
+};
+
 struct RequestLimits {
     /// In the request's own arrays, without nested ones. They cost most: each is authorized.
     size_t outer_entries = 0;
@@ -19,7 +26,7 @@ struct RequestLimits {
     static RequestLimits of(kafka::ApiKey, size_t partitions, size_t body_bytes);
     static RequestLimits none(size_t body_bytes);
 
-    base::Status check(size_t outer, size_t repeated) const;
+    base::Status check(const EntryCounts&) const;
 };
 
 }  // namespace broker

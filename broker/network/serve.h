@@ -174,9 +174,7 @@ template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply
 void serve_request(const kafka::Request& in, CallPtr call, std::shared_ptr<Responder> responder) {
     const auto limits = limits_of(*call, in);
     auto request = read_body<Request>(in.body, in.header.api_version, limits.budget);
-    const base::Status status =
-        request.ok() ? limits.check(outer_entries(*request), repeated_entries(*request))
-                     : request.status();
+    const auto status = request.ok() ? limits.check(count_entries(*request)) : request.status();
     if (!status.ok()) return close_malformed(in, status, *responder);
     const int32_t correlation = in.header.correlation_id;
     if constexpr (MayNameTopics<Request>)

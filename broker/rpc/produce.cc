@@ -117,11 +117,22 @@ void Produce::wait_for_quota() {
     });
 }
 
+/// For a step that visits every record. If those may be many, it gets a turn of its own.
+template <class Step>
+void Produce::next_step(Step step) {
+    constexpr size_t max_inline_bytes = 32 << 10;
+    if (ask_.has_batch || ask_.message.size() <= max_inline_bytes) return step();
+    host_.local.shard.post([self = shared_from_this(), step = std::move(step)] {
+        const RequestTime time(self->call_);
+        if (self->done_) step();
+    });
+}
+
 void Produce::look_for_topic() {
     const RequestTime time(call_);
     const auto topic = find_topic(*host_.local.image, ask_.topic.ref());
     if (const auto why = why_refused(topic.get())) return fail(why->code, why->message);
-    if (topic) return choose(*topic);
+    if (topic) return next_step([this, topic] { choose(*topic); });
     const bool may_create = host_.services.settings.auto_create_topics && !ask_.topic.by_id() &&
                             !ask_.forwarded && !created_ &&
                             !controller::refused_name(ask_.topic.name) &&
@@ -197,6 +208,10 @@ void Produce::choose(const metadata::Topic& topic) {
     at_ = {topic.id, *ask_.partition};
     if (topic.partition(at_.index) == nullptr)
         return fail(ErrorCode::unknown_topic_or_partition, "the topic has no such partition");
+    next_step([this] { take_batch(); });
+}
+
+void Produce::take_batch() {
     if (ask_.has_batch) {
         owner_ = memory_;
         records_ = memory_->records;

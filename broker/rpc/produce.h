@@ -51,7 +51,10 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     bool from_broker() const;
     bool is_from_previous_leader() const { return ask_.forwarded_for.has_value(); }
     void create_topic();
+    template <class Step>
+    void next_step(Step);
     void choose(const metadata::Topic&);
+    void take_batch();
     base::PartitionIndex in_turn(const metadata::Topic&);
     void wait_for_turn();
     void resume();

@@ -22,7 +22,7 @@ LIMITS = {api: limits for apis, limits in {
         (100_000, 100_000, 16),
     "OffsetFetch DescribeShareGroupOffsets": (20_000, 20_000, 8),
     "Metadata SyncGroup": (40_000, 40_000, 8),
-    "ShareFetch ShareAcknowledge": (5000, 2_000_000, 64),
+    "ShareFetch ShareAcknowledge": (5000, 120_000, 8),
     "CreateTopics DeleteTopics CreateAcls DeleteAcls": (10_100, 40_000, 4),
     "CreatePartitions AlterPartitionReassignments DescribeConfigs AlterConfigs IncrementalAlterConfigs AlterLink":
         (5000, 40_000, 3),

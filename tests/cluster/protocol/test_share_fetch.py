@@ -101,6 +101,6 @@ def test_a_request_may_acknowledge_each_record_separately_and_large_values_are_r
     with three.connect(1) as connection:
         ann = Member(connection, GROUP, "ann", topic)
         assert ann.fetch(max_records=11).acquired == [(0, 10, 1)]
-        assert ann.acknowledge(*((offset, offset, ACCEPT) for offset in range(11, 200_000))) == INVALID_RECORD_STATE
+        assert ann.acknowledge(*((offset, offset, ACCEPT) for offset in range(11, 119_000))) == INVALID_RECORD_STATE
         assert ann.acknowledge((10, 10, REJECT)) == 0
     wait_until(lambda: "[dlq.jobs] dead letters lack values" in three.log(1), "the leader warns")
