@@ -125,13 +125,26 @@ Checked<const Version*> version_in_path(const Call& call) {
     return find_version(call.state, call.operation.subject, *number, Deleted::included);
 }
 
-Result respond_with_version(const Call& call, const Version& version,
-                            std::vector<Record> records = {}) {
-    const auto text = formatted_text(call, version);
+/// Python's client caches the text of a registration's response, and later parses it as a
+/// descriptor. So a descriptor, which has no statements, is returned as it was sent.
+Checked<std::string> registered_text(const Call& call, const StoredSchema& sent,
+                                     const Version& version) {
+    const bool is_descriptor =
+        sent.type == SchemaType::Protobuf && sent.text.find_first_of(";{") == std::string::npos;
+    if (is_descriptor && call.parameter("format").empty()) return sent.text;
+    return formatted_text(call, version);
+}
+
+Result respond_with_text(const Call& call, const Version& version, const Checked<std::string>& text,
+                         std::vector<Record> records = {}) {
     if (!text) return text.error();
     std::string body = version_json(call, version, *text);
     if (records.empty()) return respond(std::move(body), LagTolerance::without_leader);
     return respond(std::move(body), std::move(records));
+}
+
+Result respond_with_version(const Call& call, const Version& version) {
+    return respond_with_text(call, version, formatted_text(call, version));
 }
 
 /// The parameters `key` and `value`, paired in order.
@@ -212,7 +225,8 @@ Result post_version(const Call& call) {
     if (!submission) return submission.error();
     auto decision = register_schema(workspace(call), *submission);
     if (!decision) return decision.error();
-    return respond_with_version(call, decision->result, std::move(decision->records));
+    const auto text = registered_text(call, submission->content, decision->result);
+    return respond_with_text(call, decision->result, text, std::move(decision->records));
 }
 
 Result post_look_up(const Call& call) {

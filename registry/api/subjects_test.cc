@@ -142,6 +142,15 @@ TEST_F(ApiTest, FindsNoVersionThatWouldDecodeANestedMessageAsAnother) {
     EXPECT_EQ(find("generated?normalize=true", with_map_entry(nested), kProtobufType), "40403");
 }
 
+TEST_F(ApiTest, ARegisteredDescriptorIsReturnedAsADescriptor) {
+    add("a", "message A {}", kProtobufType);
+    EXPECT_THAT(last.body, HasSubstr("message A"));
+    const std::string descriptor = get("/schemas/ids/1/schema?format=serialized");
+    add("b", descriptor, kProtobufType);
+    EXPECT_THAT(last.body, HasSubstr(descriptor));
+    EXPECT_THAT(get("/subjects/b/versions/1"), HasSubstr("message A"));
+}
+
 TEST_F(ApiTest, NormalizationKeepsTheMessageIndexesOfTheSender) {
     const std::string text = with_map_entry("message B {} message C {} ");
     add("generated", text, kProtobufType);
