@@ -53,7 +53,8 @@ void warn_of_missing_dead_letter_topic(KafkaClient& client, const std::vector<Ke
             print_warning("topic '" + topic +
                           "' does not exist. Unless the brokers may create it, dead letters hold "
                           "up the queue until you create it with "
-                          "errors.deadletterqueue.group.enable=true");
+                          "errors.deadletterqueue.group.enable=true. By default its name must "
+                          "begin with 'dlq.'");
 }
 
 struct GroupConfig {

@@ -72,14 +72,14 @@ class DeadLetterBuilder {
                                              : "Offset delivery count exceeded the threshold.")},
         }};
         kafka::NewRecord record{now_, source.key, source.value, headers};
-        const size_t whole_size = size_of(record);
-        for (auto* part : {&record.value, &record.key})
-            if (kafka::batch_header_size + size_of(record) > max_bytes_) part->reset();
+        const bool fits = kafka::batch_header_size + size_of(record) <= max_bytes_;
+        // A key without its value would be a tombstone for earlier dead letters.
+        if (!fits) record.key = record.value = std::nullopt;
         full_ = !builder_.empty() &&
                 builder_.size() + size_of(record) > std::min(max_bytes_, kDeadLetterBatchBytes);
         if (full_) return;
         builder_.add(record);
-        if (size_of(record) < whole_size) ++too_large_;
+        if (!fits) ++too_large_;
         end_ = ++next_;
         if (next_ <= letters.last_offset) return;
         left_ = left_.subspan(1);

@@ -375,7 +375,7 @@ TEST_F(ShareLeaders, DeadLettersCopyTheRecordsThatFitTheirTopic) {
     acknowledge("a", {0, 0, accept});
     acknowledge("a", {1, 3, reject});
     EXPECT_THAT(dead_letters(600),
-                testing::ElementsAre(StartsWith("1 "), StartsWith("null key=k ")));
+                testing::ElementsAre(StartsWith("1 "), StartsWith("null __dlq")));
     EXPECT_EQ(state.stored.start_offset, 3);
     EXPECT_THAT(dead_letters(600), testing::ElementsAre(StartsWith("3 ")));
     EXPECT_EQ(state.stored.start_offset, 4);
