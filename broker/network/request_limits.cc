@@ -37,6 +37,8 @@ RequestLimits base_limits(kafka::ApiKey key) {
         case create_acls:
         case delete_acls:
             return {10'100, {4 * kMiB, 40'000}};
+        case alter_client_quotas:
+        case alter_user_scram_credentials:
         case create_partitions:
         case alter_partition_reassignments:
         case describe_configs:

@@ -24,8 +24,8 @@ LIMITS = {api: limits for apis, limits in {
     "Metadata SyncGroup": (40_000, 40_000, 8),
     "ShareFetch ShareAcknowledge": (5000, 120_000, 8),
     "CreateTopics DeleteTopics CreateAcls DeleteAcls": (10_100, 40_000, 4),
-    "CreatePartitions AlterPartitionReassignments DescribeConfigs AlterConfigs IncrementalAlterConfigs AlterLink":
-        (5000, 40_000, 3),
+    "CreatePartitions AlterPartitionReassignments DescribeConfigs AlterConfigs IncrementalAlterConfigs AlterLink "
+    "AlterClientQuotas AlterUserScramCredentials": (5000, 40_000, 3),
     "OffsetCommit TxnOffsetCommit": (5000, 5000, 4),
     "JoinGroup": (100, 5000, 4)}.items() for api in apis.split()}
 MAX_REQUEST_BYTES = 100 << 20

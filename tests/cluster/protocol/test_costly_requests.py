@@ -1,6 +1,7 @@
 """Requests that would stall a shard are refused, served in slices, or passed to a worker."""
 
 import gzip
+import struct
 import time
 
 import pytest
@@ -96,6 +97,15 @@ def test_one_request_may_delete_many_groups(client):
         Body("DeleteGroups", 0).string(name).bytes for name in names)))
     response.i32()
     assert sorted(name for name, _ in response.array(lambda row: (row.string(), row.i16()))) == sorted(names)
+
+
+def test_one_request_may_set_the_quotas_of_many_users(client):
+    def entry(body, number):
+        return body.length(1).string("user", f"user-{number}").array(
+            ["producer_byte_rate", "consumer_byte_rate"], lambda b, key: b.string(key).raw(struct.pack(">d", 1e6)).i8(0))
+    response = client.call(Body("AlterClientQuotas", 0).array(range(3000), entry).i8(1))
+    response.i32()
+    assert (response.length(), response.i16()) == (3000, 0)
 
 
 def test_the_offsets_of_many_groups_are_fetched_by_one_request(client):
