@@ -10,6 +10,17 @@
 
 namespace lab::load {
 
+namespace {
+
+/// Null if the query fails.
+cli::RdPartitions current_assignment(rd_kafka_t* consumer) {
+    rd_kafka_topic_partition_list_t* list = nullptr;
+    rd_kafka_assignment(consumer, &list);
+    return cli::RdPartitions(list);
+}
+
+}  // namespace
+
 Membership::Membership(Shared& shared, uint32_t process, const std::string& group,
                        const std::vector<std::string>& topics)
     : shared_(shared), process_(process) {
@@ -75,10 +86,12 @@ void Membership::assign(rd_kafka_topic_partition_list_t* list) {
 
 void Membership::rewind() {
     positions_.clear();
-    rd_kafka_topic_partition_list_t* list = nullptr;
-    if (rd_kafka_assignment(client_.get(), &list) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
-    const cli::RdPartitions assigned(list);
-    if (list->cnt > 0) assign(list);
+    const cli::RdPartitions assigned = current_assignment(client_.get());
+    if (!assigned || assigned->cnt == 0) return;
+    assign(assigned.get());
+    // librdkafka aborts if a revocation stops a partition that is still stopping (its issue 5573).
+    // Its main thread serves this query only after the stop.
+    current_assignment(client_.get());
 }
 
 /// Sets each offset of the list to the start position. Returns false if any of them is unknown.
