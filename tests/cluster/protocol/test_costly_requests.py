@@ -64,12 +64,14 @@ def test_too_many_protocols_or_repetitions(broker, client):
     assert refused(broker.port, request(repeated(offsets, bytes(4), 18)))
 
 
-def test_acknowledgements_count_although_each_is_one_byte(broker, client):
-    def acknowledge(count):
+def test_each_acknowledgement_counts(broker, client):
+    def acknowledge(batches, types):
         head = Body("ShareAcknowledge", 1).string("group", "member").i32(1).length(1).raw(bytes(16)).length(1).i32(0)
-        return repeated(head.length(1).i64(0).i64(count - 1), b"\1", count).tags().tags().tags().tags()
-    assert client.call(acknowledge(120_000)).data
-    assert refused(broker.port, request(acknowledge(200_000)))
+        one = repeated(Body("ShareAcknowledge", 1).i64(0).i64(types - 1), b"\1", types).tags()
+        return repeated(head, one.bytes, batches).tags().tags().tags()
+    assert client.call(acknowledge(100_000, 1)).data
+    assert client.call(acknowledge(1, 100_000)).data
+    assert refused(broker.port, request(acknowledge(1, 200_000)))
 
 
 def test_the_limits_can_be_switched_off(tmp_path):

@@ -9,7 +9,7 @@ from tests.support.share_group import Group
 from tests.support.web import Metrics
 from tests.support.wire import Body
 
-NOT_LEADER, INVALID_REQUEST, INVALID_RECORD_STATE, SESSION_NOT_FOUND = 6, 42, 121, 122
+NOT_LEADER, INVALID_RECORD_STATE, SESSION_NOT_FOUND = 6, 121, 122
 GROUP = "workers"
 GROUP_RESOURCE = 32
 
@@ -94,13 +94,12 @@ def test_sessions_work_behind_one_address_and_end_with_their_connection(three):
         assert wait_until(lambda: bob.fetch().acquired, "the new leader serves") == [(4, 9, 2)]
 
 
-def test_many_acknowledgements_get_a_response_and_a_large_dead_letter_a_warning(three):
+def test_a_dead_letter_that_does_not_fit_is_logged(three):
     topic = start(three)
     three("topic", "create", "dlq.jobs", "-c", "errors.deadletterqueue.group.enable=true", "-c", "max.message.bytes=500")
     three.produce("jobs", ["x" * 600])
     with three.connect(1) as connection:
         ann = Member(connection, GROUP, "ann", topic)
         assert ann.fetch(max_records=11).acquired == [(0, 10, 1)]
-        assert ann.acknowledge(*((offset, offset, ACCEPT) for offset in range(11, 119_000))) == INVALID_REQUEST
         assert ann.acknowledge((10, 10, REJECT)) == 0
     wait_until(lambda: "[dlq.jobs] dead letters lack values" in three.log(1), "the leader warns")
