@@ -104,7 +104,8 @@ def test_one_request_may_delete_many_groups(client):
 def test_one_request_may_set_the_quotas_of_many_users(client):
     def entry(body, number):
         return body.length(1).string("user", f"user-{number}").array(
-            ["producer_byte_rate", "consumer_byte_rate"], lambda b, key: b.string(key).raw(struct.pack(">d", 1e6)).i8(0))
+            ["producer_byte_rate", "consumer_byte_rate"],
+            lambda b, key: b.string(key).raw(struct.pack(">d", 1e6)).i8(0))
     response = client.call(Body("AlterClientQuotas", 0).array(range(3000), entry).i8(1))
     response.i32()
     assert (response.length(), response.i16()) == (3000, 0)

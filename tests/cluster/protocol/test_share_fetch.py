@@ -96,7 +96,8 @@ def test_sessions_work_behind_one_address_and_end_with_their_connection(three):
 
 def test_a_dead_letter_that_does_not_fit_is_logged(three):
     topic = start(three)
-    three("topic", "create", "dlq.jobs", "-c", "errors.deadletterqueue.group.enable=true", "-c", "max.message.bytes=500")
+    three("topic", "create", "dlq.jobs", "-c", "errors.deadletterqueue.group.enable=true",
+          "-c", "max.message.bytes=500")
     three.produce("jobs", ["x" * 600])
     with three.connect(1) as connection:
         ann = Member(connection, GROUP, "ann", topic)
