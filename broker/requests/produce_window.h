@@ -12,8 +12,9 @@ namespace broker {
 /// they keep up. Pure. See docs/decisions/0026-producers-go-at-the-pace-of-replication.md.
 class ProduceWindow {
   public:
-    /// Small requests are pipelined from the start.
-    static constexpr size_t kMinBytes = 256 << 10;
+    /// Small requests are pipelined from the start. On a slow link every producer adds this much to
+    /// the backlog, behind which all others wait.
+    static constexpr size_t kMinBytes = 64 << 10;
     /// Bounds the backlog when replication slows down suddenly.
     static constexpr size_t kMaxBytes = 16 << 20;
     /// Completed bytes count in this period and the next.

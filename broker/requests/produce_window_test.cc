@@ -43,8 +43,15 @@ TEST(ProduceWindow, AdmitsOneRequestOfAnySize) {
 
 TEST(ProduceWindow, PipelinesSmallRequestsFromTheStart) {
     ProduceWindow window;
-    for (int i = 0; i < 128; ++i) window.begin(1000);
+    for (int i = 0; i < 128; ++i) window.begin(500);
     EXPECT_TRUE(window.admits(0));
+}
+
+TEST(ProduceWindow, LetsANewProducerAddLittleToTheBacklog) {
+    ProduceWindow window;
+    int requests = 0;
+    for (; window.admits(0); ++requests) window.begin(15'000);
+    EXPECT_EQ(requests, 5);
 }
 
 TEST(ProduceWindow, KeepsAFewRequestsInFlightOnASlowLink) {
