@@ -276,10 +276,10 @@ namespace {
 
 /// At most the edit distance, and much quicker: the characters of one text that the other lacks.
 size_t min_edit_distance(std::string_view a, std::string_view b) {
-    std::array<int16_t, 256> counts{};
-    for (const char c : a) ++counts[static_cast<uint8_t>(c)];
+    std::array<int16_t, 32> counts{};  // characters that share a count only lower the result
+    for (const char c : a) ++counts[static_cast<uint8_t>(c) % counts.size()];
     size_t common = 0;
-    for (const char c : b) common += counts[static_cast<uint8_t>(c)]-- > 0 ? 1 : 0;
+    for (const char c : b) common += counts[static_cast<uint8_t>(c) % counts.size()]-- > 0 ? 1 : 0;
     return std::max(a.size(), b.size()) - common;
 }
 

@@ -120,7 +120,9 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
         }
         collect();
         if (request_.max_records <= 0 || request_.max_bytes <= 0) return finish_part();
-        records_left_ = std::min(request_.max_records, kMaxShareFetchRecords);
+        records_left_ = differs(*call_, config::Difference::request_limits)
+                            ? std::min(request_.max_records, kMaxShareFetchRecords)
+                            : request_.max_records;
         max_bytes_ = std::min({static_cast<uint32_t>(request_.max_bytes),
                                call_->services.settings.fetch_max_bytes,
                                max_burst(*call_, rights::Quota::consumer_byte_rate)});

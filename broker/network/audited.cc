@@ -1,32 +1,27 @@
 #include "broker/network/audited.h"
 
-#include <deque>
 #include <string>
 #include <vector>
 
 #include "broker/audit/trail.h"
 #include "broker/requests/auditing.h"
+#include "broker/shard/fair_worker.h"
 
 namespace broker {
 
 namespace {
 
-constexpr size_t kDenialsPerTurn = 2000;
+/// A larger response may stand for thousands of events, which would take a long turn to record.
+constexpr size_t kMaxAuditedBytesOnShard = 16 << 10;
 
-void record_in_later_turns(const Local& local, std::deque<audit::Event> events) {
-    if (events.empty()) return;
-    local.shard.post([&local, events = std::move(events)]() mutable {
-        for (size_t i = 0; i < kDenialsPerTurn && !events.empty(); ++i, events.pop_front())
-            record_audit_event(local, std::move(events.front()));
-        record_in_later_turns(local, std::move(events));
-    });
-}
-
-class AuditingResponder final : public Responder {
+class AuditingResponder final : public Responder,
+                                public std::enable_shared_from_this<AuditingResponder> {
   public:
     AuditingResponder(const Call& call, const kafka::Api& api, bool dry_run,
                       DescribeChanges describe, std::shared_ptr<Responder> responder)
         : local_(call.local),
+          worker_(call.services.request_worker),
+          user_(user_for_turns(call.principal.get(), call.client_host)),
           image_(call.local.newest),
           client_(audit_client(call)),
           api_(api),
@@ -36,23 +31,25 @@ class AuditingResponder final : public Responder {
 
     /// A request that ends without a response may still have changed something.
     ~AuditingResponder() override {
-        if (describe_) record({});
+        if (describe_) record({}, *local_.image);
     }
 
     void respond(kafka::Encoded frame,
                  std::vector<std::vector<storage::FileSlice>> files) override {
-        if (!record(base::View(frame.bytes).subspan(kafka::frame_size_bytes)))
-            return responder_->respond(std::move(frame), std::move(files));
-        auto send = [responder = responder_, frame = std::move(frame)]() mutable {
-            responder->respond(std::move(frame), {});
-        };
-        local_.audit->after_changes_written(
-            io::monotonic_clock(), [&shard = local_.shard, send = std::move(send)]() mutable {
-                shard.post(std::move(send));
+        if (worker_ == nullptr || frame.bytes.size() <= kMaxAuditedBytesOnShard)
+            return record_and_send(std::move(frame), std::move(files));
+        worker_->run(user_, [self = shared_from_this(), current = local_.image,
+                             frame = std::move(frame)](bool runs) mutable {
+            const bool changed = runs && self->record(without_size(frame), *current);
+            auto& shard = self->local_.shard;
+            shard.post([self = std::move(self), frame = std::move(frame), runs, changed]() mutable {
+                if (runs) self->send(std::move(frame), {}, changed);
+                else self->record_and_send(std::move(frame), {});
             });
+        });
     }
     void respond(Frame frame) override {
-        record(frame.bytes);
+        record(frame.bytes, *local_.image);
         responder_->respond(std::move(frame));
     }
     void no_response() override { responder_->no_response(); }
@@ -62,11 +59,28 @@ class AuditingResponder final : public Responder {
     bool is_open() const override { return responder_->is_open(); }
 
   private:
-    /// Returns whether any event is of Category::changes.
-    bool record(base::View response) {
+    using Files = std::vector<std::vector<storage::FileSlice>>;
+
+    static base::View without_size(const kafka::Encoded& frame) {
+        return base::View(frame.bytes).subspan(kafka::frame_size_bytes);
+    }
+    void record_and_send(kafka::Encoded frame, Files files) {
+        const bool changed = record(without_size(frame), *local_.image);
+        send(std::move(frame), std::move(files), changed);
+    }
+    void send(kafka::Encoded frame, Files files, bool changed) {
+        if (!changed) return responder_->respond(std::move(frame), std::move(files));
+        auto respond = [responder = responder_, frame = std::move(frame)]() mutable {
+            responder->respond(std::move(frame), {});
+        };
+        local_.audit->after_changes_written(
+            io::monotonic_clock(), [&shard = local_.shard, respond = std::move(respond)]() mutable {
+                shard.post(std::move(respond));
+            });
+    }
+    /// Returns whether any event is of Category::changes. Runs on any thread.
+    bool record(base::View response, const metadata::Image& current) {
         bool changed = false;
-        size_t denials = 0;
-        std::deque<audit::Event> postponed;
         const auto add = [&](audit::Change change) {
             const bool known = change.error && !response.empty();
             audit::Event event{
@@ -79,16 +93,16 @@ class AuditingResponder final : public Responder {
                 .details = std::move(change.details)};
             const bool denied = event.outcome == audit::Outcome::denied;
             if (denied ? !audit::denials_are_in_response(api_.key) : dry_run_) return;
-            if (denied && ++denials > kDenialsPerTurn) return postponed.push_back(std::move(event));
             changed = changed || audit::category_of(event) == audit::Category::changes;
-            record_audit_event(local_, std::move(event));
+            record_audit_event(local_, current, std::move(event));
         };
         std::exchange(describe_, nullptr)(response, {*image_, add});
-        record_in_later_turns(local_, std::move(postponed));
         return changed;
     }
 
     const Local& local_;
+    FairWorker* const worker_;
+    const std::string user_;
     const metadata::ImagePtr image_;
     const audit::Client client_;
     const kafka::Api api_;

@@ -19,9 +19,13 @@ audit::Client audit_client(const Call& call) {
 }
 
 void record_audit_event(const Local& local, audit::Event event) {
+    record_audit_event(local, *local.image, std::move(event));
+}
+
+void record_audit_event(const Local& local, const metadata::Image& image, audit::Event event) {
     if (!local.audit) return;
     event.time = io::wall_clock();
-    local.audit->record(*local.image, std::move(event), io::monotonic_clock());
+    local.audit->record(image, std::move(event), io::monotonic_clock());
 }
 
 void audit_denial(const Call& call, const kafka::Right& right, std::string_view name) {

@@ -12,6 +12,8 @@ audit::Client audit_client(const Call&);
 
 /// Sets the event's time and records it.
 void record_audit_event(const Local&, audit::Event);
+/// The same on any thread, with an image that the shard had.
+void record_audit_event(const Local&, const metadata::Image&, audit::Event);
 
 /// Records that the call's client lacks the right to the named resource.
 void audit_denial(const Call&, const kafka::Right&, std::string_view name);

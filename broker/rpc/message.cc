@@ -23,7 +23,8 @@ constexpr size_t kSmallBytes = 16 << 10;
 /// Records are used where they were received if their pieces have so much on average. gRPC reads
 /// into blocks, each of which stays as long as one of its pieces is used.
 constexpr size_t kLeastPiece = 4 << 10;
-/// Each is visited several times, in one turn of the shard.
+/// Under Difference::request_limits. Large messages are handled in a few turns, each of which
+/// visits every field.
 constexpr size_t kMaxFields = 120'000;
 
 /// Where a field is: its tag, and what it holds.
