@@ -137,6 +137,7 @@ void SyncQueue::schedule_next(const io::Shard* here) {
 void SyncQueue::check(const base::Status& outcome) {
     if (absl::IsUnavailable(outcome)) dir_->fence(outcome);
     if (shared_sync_->wants_write_back()) write_back_soon();
+    if (shared_sync_->wants_write_behind()) request(write_behind_);
 }
 
 base::Status SyncQueue::run_syncs(std::span<storage::Sync> syncs) {
@@ -145,7 +146,7 @@ base::Status SyncQueue::run_syncs(std::span<storage::Sync> syncs) {
 }
 
 /// Even the smallest group takes a journal block, so fewer groups make the space last longer.
-bool SyncQueue::must_slow_down() const { return writing_back_ && shared_sync_->is_crowded(); }
+bool SyncQueue::must_slow_down() const { return write_back_.running && shared_sync_->is_crowded(); }
 
 void SyncQueue::run() {
     const auto interval = must_slow_down() ? SyncPace::max_interval : pace_->interval();
@@ -187,19 +188,16 @@ void SyncQueue::complete(Group group, const base::Status& outcome,
             group.waiting[i].done(std::move(group.syncs[i]), outcome, elapsed);
 }
 
-void SyncQueue::write_back_soon() {
-    write_back_requested_ = true;
-    if (!writing_back_.exchange(true))
-        shards_.block([self = shared_from_this()] { self->run_write_backs(); });
-}
-
-/// The next sync reports a failure.
-void SyncQueue::run_write_backs() {
-    do {
-        while (write_back_requested_.exchange(false)) shared_sync_->write_back().IgnoreError();
-        writing_back_ = false;
-        // A request may have arrived meanwhile from a caller that saw this thread still running.
-    } while (write_back_requested_ && !writing_back_.exchange(true));
+void SyncQueue::request(Chore& chore) {
+    chore.requested = true;
+    if (chore.running.exchange(true)) return;
+    shards_.block([self = shared_from_this(), &chore] {
+        do {
+            while (chore.requested.exchange(false)) chore.work(*self->shared_sync_);
+            chore.running = false;
+            // A request may have arrived meanwhile from a caller that saw this thread running.
+        } while (chore.requested && !chore.running.exchange(true));
+    });
 }
 
 }  // namespace replication

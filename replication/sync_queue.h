@@ -41,9 +41,8 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     void add(io::Shard&, storage::Sync, Done done);
     /// Reports a sync that ran outside the queue. Many of these trigger SharedSync::prepare().
     void record_unshared_sync(uint64_t bytes, base::InstantMs now);
-    /// Call periodically, as logs are compacted and scrubbed only where they were written back. A
-    /// write-back may be slow, so it uses one pool thread, however often it is requested.
-    void write_back_soon();
+    /// Call periodically, as logs are compacted and scrubbed only where they were written back.
+    void write_back_soon() { request(write_back_); }
     /// Call before closing the logs, which then need no individual syncs. Blocks.
     base::Status write_back() { return shared_sync_->write_back_now(); }
     /// Call after all logs are closed. Blocks.
@@ -60,6 +59,14 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
         std::vector<Waiting> waiting;  // parallel to `syncs`
     };
 
+    /// Work that takes one pool thread, however often it is requested.
+    struct Chore {
+        void (*work)(storage::SharedSync&);
+        std::atomic<bool> requested = false;
+        std::atomic<bool> running = false;
+    };
+
+    void request(Chore&);
     /// Schedules the waiting group: on this shard if that is possible, or else on the pool.
     void schedule(io::Shard&);
     void start(io::Shard&);
@@ -70,7 +77,6 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     void run_soon();
     bool must_slow_down() const;
     void prepare();
-    void run_write_backs();
     base::Status run_syncs(std::span<storage::Sync>);
     void check(const base::Status& outcome);
     /// `here`: the caller's shard, or null on the pool.
@@ -94,8 +100,9 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     Group current_;
     Clock::time_point started_at_;
     std::optional<LogDir::Syncing> in_flight_;  // while a shard waits for the group
-    std::atomic<bool> write_back_requested_ = false;
-    std::atomic<bool> writing_back_ = false;
+    // The next sync reports a failure.
+    Chore write_back_{[](storage::SharedSync& shared) { shared.write_back().IgnoreError(); }};
+    Chore write_behind_{[](storage::SharedSync& shared) { shared.write_behind(); }};
     // The rate of syncs outside the queue.
     int unshared_syncs_ = 0;
     base::InstantMs unshared_since_ = 0;

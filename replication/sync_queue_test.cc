@@ -56,6 +56,11 @@ class FakeSharedSync final : public storage::SharedSync {
         return outcome;
     }
 
+    bool wants_write_behind() override { return has_chunks; }
+    void write_behind() override { ++write_behinds; }
+
+    bool has_chunks = false;
+    int write_behinds = 0;
     bool starts = false;
     bool finish_blocks = false;
     base::Function<void()> ended;
@@ -182,6 +187,19 @@ TEST_F(SyncQueueTest, GroupsSlowDownWhileTheJournalIsNearlyFull) {
 }
 
 /// Otherwise no sync would complete until all had, and the disk would appear stalled.
+TEST_F(SyncQueueTest, WriteBehindTakesOneThreadAndDelaysNoGroup) {
+    groups->starts = groups->has_chunks = groups->nearly_full = true;
+    for (int i = 0; i < 3; ++i) {
+        add();
+        shards.run_posted();
+        groups->end_write();
+    }
+    EXPECT_EQ(done, 3);
+    EXPECT_EQ(shards.blocking(), 1u);
+    shards.settle();
+    EXPECT_EQ(groups->write_behinds, 1);
+}
+
 TEST_F(SyncQueueTest, ASplitGroupCompletesPartByPart) {
     groups->max_group_size = 2;
     std::vector<int> completed;

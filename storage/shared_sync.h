@@ -55,6 +55,10 @@ class SharedSync {
     /// runs concurrently with run().
     virtual bool wants_write_back() { return false; }
     virtual base::Status write_back() { return base::ok(); }
+    /// Returns true, once, when write_behind() is due. That makes nothing durable, but leaves the
+    /// next write-back less to do. It blocks, and runs concurrently with all other calls.
+    virtual bool wants_write_behind() { return false; }
+    virtual void write_behind() {}
     /// A write-back without pauses, for a caller that waits. Also speeds up one in progress.
     virtual base::Status write_back_now() { return write_back(); }
     /// Whether space will run out in a few runs, unless the write-back in progress ends first.

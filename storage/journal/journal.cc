@@ -293,6 +293,7 @@ journal::Space::Place Journal::allocate(std::span<Sync> syncs, uint64_t bytes) {
         unwritten_.add(sync.tail_->file->path(), sync.tail_->from, sync.tail_->to);
         sync.frame_ = space_.newest();
     }
+    if (unwritten_.has_chunks()) wants_write_behind_ = true;
     return place;
 }
 
@@ -338,6 +339,14 @@ base::Status Journal::sync_file() {
 base::Status Journal::record_failure(const base::Status& outcome) {
     if (health_.ok() && !outcome.ok()) health_ = base::unavailable(base::message(outcome));
     return health_;
+}
+
+void Journal::write_behind() {
+    std::unique_lock writing(mutex_);
+    if (!health_.ok()) return;
+    const journal::WriteOut chunks = unwritten_.take_chunks();
+    writing.unlock();
+    chunks.run_without_pauses(*place_.logs.disk);
 }
 
 base::Status Journal::write_back_now() {

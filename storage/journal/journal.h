@@ -28,9 +28,9 @@ struct JournalLease {
 
 /// A preallocated file that collects the unsynced appends of all logs in a directory, so that one
 /// durable write makes them all durable. The segments hold the same bytes in the page
-/// cache. They are written back later with one syncfs, and then the journal's space is reused. That
-/// may be slow if the disk has much else to write, so while the journal is full, syncs run directly
-/// on the segments, as they would without it.
+/// cache. They are written out chunk by chunk, and later made durable with one syncfs, after which
+/// the journal's space is reused. That may be slow if the disk has much else to write, so while the
+/// journal is full, syncs run directly on the segments, as they would without it.
 ///
 /// The file is not needed while syncs are rare. No sync is accepted until prepare() has created it.
 ///
@@ -85,6 +85,8 @@ class Journal final : public SharedSync {
     bool wants_write_back() override { return wants_write_back_.exchange(false); }
     base::Status write_back() override;
     base::Status write_back_now() override;
+    bool wants_write_behind() override { return wants_write_behind_.exchange(false); }
+    void write_behind() override;
     /// Also writes everything back, so that releases without a journal find it in the segments.
     base::Status close() override;
     /// Call after close(), when nothing in the file is needed any more.
@@ -157,12 +159,13 @@ class Journal final : public SharedSync {
     base::Status health_;
     /// The partitions that have entries on each side.
     std::array<absl::flat_hash_set<base::TopicPartition>, 2> partitions_by_side_;
-    journal::WriteOut unwritten_;  // ranges that no write_back() has started on
+    journal::WriteOut unwritten_;  // ranges that no write-back or write-behind has taken
 
     std::atomic<uint64_t> largest_tail_ = 0;  // 0: no file is ready, and no sync is accepted
     std::atomic<uint64_t> written_back_ = 0;
     std::atomic<bool> has_async_writer_ = false;
     std::atomic<bool> wants_write_back_ = false;
+    std::atomic<bool> wants_write_behind_ = false;
     std::atomic<bool> crowded_ = false;    // the current side is nearly full
     std::atomic<int> urgent_waiters_ = 0;  // callers of write_back_now()
 };

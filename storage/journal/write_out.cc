@@ -3,35 +3,53 @@
 #include <algorithm>
 #include <chrono>
 #include <thread>
+#include <utility>
 
 namespace storage::journal {
 
 namespace {
 
-constexpr uint64_t write_out_chunk_bytes = uint64_t{128} << 10;
-// Limits this work to a third of the disk's time.
-constexpr int pause_factor = 2;
 constexpr std::chrono::milliseconds max_write_pause{10};
 
 }  // namespace
 
 void WriteOut::add(const std::string& path, uint64_t from, uint64_t to) {
-    const auto [at, is_new] = files_.try_emplace(path, from, to);
-    if (is_new) return;
-    at->second.from = std::min(at->second.from, from);
-    at->second.to = std::max(at->second.to, to);
+    Range& range = files_.try_emplace(path, from, from).first->second;
+    const bool was_large = range.is_large();
+    range = {std::min(range.from, from), std::max(range.to, to)};
+    if (range.is_large() && !was_large) large_.push_back(path);
+}
+
+WriteOut WriteOut::take_chunks() {
+    constexpr uint64_t page_bytes = 4096;
+    WriteOut out;
+    for (auto& path : std::exchange(large_, {})) {
+        Range& range = files_.at(path);
+        const uint64_t end = range.to / page_bytes * page_bytes;
+        out.files_.try_emplace(std::move(path), std::exchange(range.from, end), end);
+    }
+    return out;
 }
 
 void WriteOut::run(io::Disk& disk, const std::function<bool()>& urgent) const {
+    write(disk, urgent, 2);  // takes a third of the disk's time
+}
+
+void WriteOut::run_without_pauses(io::Disk& disk) const {
+    write(
+        disk, [] { return false; }, 0);
+}
+
+void WriteOut::write(io::Disk& disk, const std::function<bool()>& urgent, int pause_factor) const {
     using Clock = std::chrono::steady_clock;
     for (const auto& [path, range] : files_) {
         if (urgent()) return;
         // A failure is reported once per descriptor, so this must not use the log's own.
         const auto file = disk.open(path, io::Open::read_only);
         if (!file.ok()) continue;  // it was removed, or there are too few descriptors
-        for (uint64_t at = range.from; at < range.to && !urgent(); at += write_out_chunk_bytes) {
+        for (uint64_t at = range.from; at < range.to && !urgent(); at += chunk_bytes) {
             const auto start = Clock::now();
-            (*file)->write_back(at, std::min(write_out_chunk_bytes, range.to - at)).IgnoreError();
+            (*file)->write_back(at, std::min(chunk_bytes, range.to - at)).IgnoreError();
             const auto elapsed = Clock::now() - start;
             std::this_thread::sleep_for(
                 std::min<Clock::duration>(elapsed * pause_factor, max_write_pause));

@@ -4,26 +4,41 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "io/disk.h"
 
 namespace storage::journal {
 
-/// Writes the segments' dirty pages in small chunks with pauses. Flushing them in one go would
-/// stall the journal's syncs until the disk is done.
+/// Writes the segments' dirty pages one small chunk at a time. Flushing them in one go would stall
+/// the journal's syncs until the disk is done. Write errors are left for a later sync to report.
 class WriteOut {
   public:
+    static constexpr uint64_t chunk_bytes = uint64_t{128} << 10;
+
     void add(const std::string& path, uint64_t from, uint64_t to);
-    /// Returns early when `urgent` returns true. Write errors are left for a later sync to report.
-    /// Blocks.
+    /// Whether a file has at least a chunk.
+    bool has_chunks() const { return !large_.empty(); }
+    /// Removes and returns the ranges of those files, except for the pages that are still filling.
+    WriteOut take_chunks();
+
+    /// Pauses after each chunk, and returns early when `urgent` returns true. Blocks.
     void run(io::Disk&, const std::function<bool()>& urgent) const;
+    /// For chunks that are written as they fill, which spaces them out already. Blocks.
+    void run_without_pauses(io::Disk&) const;
 
   private:
     struct Range {
         uint64_t from = 0;
         uint64_t to = 0;
+
+        bool is_large() const { return to - from >= chunk_bytes; }
     };
+
+    void write(io::Disk&, const std::function<bool()>& urgent, int pause_factor) const;
+
     absl::flat_hash_map<std::string, Range> files_;  // by path
+    std::vector<std::string> large_;                 // the paths whose range is large
 };
 
 }  // namespace storage::journal
