@@ -3,6 +3,7 @@ moldau_library(io
             listener.cc memory_budget.cc memory_disk.cc memory_tree.cc posix_disk.cc process.cc
             removed_files.cc shard.cc socket.cc trusted_clock.cc turns.cc volatile_bytes.cc
             caller_shard.cc resolver.cc freeze_detector.cc socket_shutdown.cc watchdog.cc
+            limited_pool.cc page_cache.cc
     APART uring_writer.cc
     DEPS base Boost::headers PkgConfig::uring Threads::Threads)
 
@@ -11,7 +12,7 @@ moldau_test(io_test
             memory_budget_test.cc memory_disk_test.cc memory_queue_test.cc posix_disk_test.cc process_test.cc
             removed_files_test.cc run_on_test.cc shard_test.cc socket_test.cc turns_test.cc uring_writer_test.cc
             caller_shard_test.cc resolver_test.cc volatile_bytes_test.cc freeze_detector_test.cc
-            socket_shutdown_test.cc
+            socket_shutdown_test.cc page_cache_test.cc
     DEPS io
     THREADS)
 

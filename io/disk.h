@@ -26,6 +26,12 @@ class File {
     virtual base::Status write_at(uint64_t position, base::View bytes) = 0;
     /// Fills `to` from `position`; the count is short only where the file ends.
     virtual base::Result<size_t> read_at(uint64_t position, base::MutableView to) const = 0;
+    /// Whether reading these bytes would not wait for the disk. It may look only at samples, and
+    /// is true if that is unknown. From any thread.
+    virtual bool is_cached(uint64_t /*position*/, uint64_t /*size*/) const { return true; }
+    /// Blocks until they are cached, and starts to read `ahead` more. Errors are left for the read
+    /// to report. From any thread.
+    virtual void cache(uint64_t /*position*/, uint64_t /*size*/, uint64_t /*ahead*/) const {}
     /// Makes everything appended so far survive power loss (fdatasync). After an error the content
     /// of the page cache can't be trusted: the caller fences the directory and never tries again.
     virtual base::Status sync() = 0;

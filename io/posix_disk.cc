@@ -22,6 +22,7 @@
 #include "io/descriptor.h"
 #include "io/descriptors.h"
 #include "io/errno_status.h"
+#include "io/page_cache.h"
 #include "io/removed_files.h"
 #include "io/uninterrupted.h"
 #include "io/uring_writer.h"
@@ -79,6 +80,13 @@ class PosixFile : public File {
             done += static_cast<size_t>(n);
         }
         return done;
+    }
+
+    bool is_cached(uint64_t position, uint64_t size) const override {
+        return is_in_page_cache(fd_.get(), position, size);
+    }
+    void cache(uint64_t position, uint64_t size, uint64_t ahead) const override {
+        read_into_page_cache(fd_.get(), position, size, ahead);
     }
 
     base::Status sync() override {

@@ -2,7 +2,7 @@ add_subdirectory(replica)
 
 moldau_library(replication
     SOURCES
-        cleaning.cc delayed_fetches.cc delayed_writes.cc
+        cleaning.cc delayed_fetches.cc delayed_writes.cc disk_read.cc
         log_dir.cc partition.cc partition_clients.cc partition_copy.cc partition_events.cc partition_set_aside.cc
         partition_sync.cc partitions.cc partitions_maintenance.cc partitions_recovery.cc partitions_sync.cc
         placement.cc removals.cc scrub.cc scrub_mend.cc set_aside/archive.cc set_aside/copy.cc set_aside/file.cc

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "io/disk_view.h"
+#include "io/limited_pool.h"
 #include "spdlog/spdlog.h"
 
 namespace replication {
@@ -97,6 +98,7 @@ LogDir::LogDir(io::Shards& shards, io::Disk& disk, std::string path, uint64_t re
       path_(std::move(path)),
       reserve_bytes_(reserve_bytes),
       watched_(std::make_unique<WatchedDisk>(disk, *this)),
+      reads_(std::make_shared<io::LimitedPool>(shards, kReadThreads)),
       sync_times_(shards.count(), base::Histogram(3)) {
     look();
 }
@@ -152,29 +154,15 @@ std::optional<base::InstantMs> LogDir::take_longest_sync_ms() {
 }
 
 void LogDir::run_sync(base::Function<void()> sync) {
-    if (max_running_syncs_ == 0) return shards_.block(std::move(sync));
-    {
-        const std::lock_guard lock(limit_mutex_);
-        if (running_syncs_ == max_running_syncs_) return queued_syncs_.push_back(std::move(sync));
-        ++running_syncs_;
-    }
-    start_limited(std::move(sync));
+    if (limited_syncs_) limited_syncs_->run(std::move(sync));
+    else shards_.block(std::move(sync));
 }
 
-void LogDir::start_limited(base::Function<void()> sync) {
-    shards_.block([self = shared_from_this(), sync = std::move(sync)]() mutable {
-        sync();
-        std::unique_lock lock(self->limit_mutex_);
-        if (self->queued_syncs_.empty()) {
-            --self->running_syncs_;
-            return;
-        }
-        auto next = std::move(self->queued_syncs_.front());
-        self->queued_syncs_.pop_front();
-        lock.unlock();
-        self->start_limited(std::move(next));
-    });
+void LogDir::limit_syncs(size_t max_running) {
+    limited_syncs_ = std::make_shared<io::LimitedPool>(shards_, max_running);
 }
+
+void LogDir::run_read(base::Function<void()> read) { reads_->run(std::move(read)); }
 
 std::optional<base::InstantMs> LogDir::oldest_sync() const {
     std::optional<base::InstantMs> oldest;

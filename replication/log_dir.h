@@ -2,7 +2,6 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -15,6 +14,10 @@
 #include "base/time.h"
 #include "io/disk.h"
 #include "io/shard.h"
+
+namespace io {
+class LimitedPool;
+}
 
 namespace replication {
 
@@ -79,7 +82,10 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     /// Runs one log's own sync on the pool.
     void run_sync(base::Function<void()>);
     /// Keeps a disk that hangs from taking the threads of the others. Before any log is opened.
-    void limit_syncs(size_t max_running) { max_running_syncs_ = max_running; }
+    void limit_syncs(size_t max_running);
+    /// Runs a read that waits for the disk, on one of so many threads of the pool.
+    static constexpr size_t kReadThreads = 4;
+    void run_read(base::Function<void()>);
 
     /// How long syncs of records took, in microseconds, as the partitions of a shard have noted
     /// them there; on that shard.
@@ -123,7 +129,6 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     /// tell.
     static constexpr size_t kMostCounted = 32;
 
-    void start_limited(base::Function<void()> sync);
     void look_later(base::InstantMs now);
     void look();
 
@@ -139,10 +144,8 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     std::array<std::atomic<base::InstantMs>, kMostCounted> syncs_{};  // began then; 0: free
     std::atomic<base::InstantMs> longest_sync_ms_ = -1;               // -1: none has ended
     std::atomic<Speed> speed_ = Speed::normal;
-    size_t max_running_syncs_ = 0;  // 0: no limit
-    std::mutex limit_mutex_;        // guards the next two
-    size_t running_syncs_ = 0;
-    std::deque<base::Function<void()>> queued_syncs_;
+    std::shared_ptr<io::LimitedPool> limited_syncs_;  // null: no limit
+    const std::shared_ptr<io::LimitedPool> reads_;
     std::vector<base::Histogram> sync_times_;  // by shard
     std::weak_ptr<SyncQueue> queue_;
     std::weak_ptr<SyncQueue> new_logs_queue_;

@@ -80,6 +80,7 @@ class Partition {
         std::optional<storage::EpochEnd> diverging;  // set: no records
         /// For a committed reader: which transactions among the records were aborted.
         storage::AbortedSearch aborted;
+        LogDir* dir = nullptr;  // see log_dir()
     };
 
     /// `dir`: where its log lies; none: it shares with nobody.
@@ -235,6 +236,8 @@ class Partition {
     storage::Log& log() { return *log_; }
     const storage::Log& log() const { return *log_; }
     io::Shard& shard() { return shard_; }
+    /// May be null. It lives as long as the Partitions.
+    LogDir* log_dir() const { return dir_.get(); }
 
     /// Every few hundred milliseconds. Costs next to nothing where nothing has happened.
     void tick();

@@ -151,7 +151,8 @@ kafka::Outcome<Partition::Read> Partition::read(const ReadFrom& from) const {
               .last_stable_offset = last_stable_offset(),
               .log_start = log_->start(),
               .diverging = std::nullopt,
-              .aborted = {}};
+              .aborted = {},
+              .dir = log_dir()};
     read.records.next = from.offset;
     if (from.last_fetched_epoch >= 0) {
         const auto known = log_->end_of_epoch(from.last_fetched_epoch);

@@ -9,7 +9,7 @@ moldau_library(storage
         journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc log_compaction.cc log_repair.cc
         lost_records.cc partition_log.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
         partition_log_rows.cc producer_states.cc producers.cc recovery.cc recovery_state.cc retention.cc
-        future_log.cc log_copy.cc log_copy_cutover.cc log_move.cc
+        future_log.cc log_copy.cc log_copy_cutover.cc log_move.cc read_ahead.cc segment_read_ahead.cc
         scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
     DEPS base io store records absl::flat_hash_map spdlog::spdlog)
 
@@ -28,7 +28,7 @@ moldau_test(storage_test
         journal/space_test.cc large_snapshots_test.cc lineage_test.cc log_pieces_test.cc log_test.cc
         log_transactions_test.cc lost_records_test.cc producer_states_test.cc producers_test.cc recovery_test.cc
         log_copy_test.cc log_move_test.cc retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
-        journal/write_out_test.cc
+        journal/write_out_test.cc read_ahead_test.cc
     DEPS storage)
 
 moldau_test(log_sim

@@ -31,6 +31,12 @@ class RenamedFile final : public io::File {
     base::Result<size_t> read_at(uint64_t position, base::MutableView to) const override {
         return file_->read_at(position, to);
     }
+    bool is_cached(uint64_t position, uint64_t size) const override {
+        return file_->is_cached(position, size);
+    }
+    void cache(uint64_t position, uint64_t size, uint64_t ahead) const override {
+        file_->cache(position, size, ahead);
+    }
     base::Status sync() override { return file_->sync(); }
     base::Status write_back(uint64_t from, uint64_t bytes) override {
         return file_->write_back(from, bytes);

@@ -41,6 +41,8 @@ class SparseIndex {
     void add(const IndexEntry& e) { entries_.push_back(e); }
     size_t size() const { return file_ ? file_entries_ : entries_.size(); }
     bool in_memory() const { return file_ == nullptr; }
+    /// Null while it is in memory.
+    const io::File* file() const { return file_.get(); }
     /// Drops entries at or past `position`; only in memory.
     void cut_back(uint64_t position);
 

@@ -31,6 +31,7 @@ namespace storage {
 class Journal;
 struct JournalLease;
 class LogMove;
+class ReadAhead;
 
 /// A range of a segment file: record batches exactly as they go to a client.
 /// Holding it keeps the file readable, even if retention removes the segment meanwhile.
@@ -198,6 +199,9 @@ class Log {
     /// `from` must lie in [start, end]; kafka error 1 is the caller's to give.
     virtual base::Result<LogRead> read(base::Offset from, base::Offset limit, uint32_t max_bytes,
                                        bool at_least_one) const = 0;
+    /// Adds what read() would have to wait for the disk for. Does nothing for an offset outside
+    /// the log.
+    virtual void plan_read(base::Offset from, uint32_t max_bytes, ReadAhead&) const = 0;
     /// Passes over the batches without a record at or past `from`, which compaction has left. Where
     /// no batch below `limit` has one, it stops at the last, which tells readers how far they are;
     /// and at damage, which is for a read there to report. Arguments as of read().

@@ -28,6 +28,7 @@ class PartitionLog final : public Log {
                                    base::TimestampMs now) override;
     base::Result<LogRead> read(base::Offset from, base::Offset limit, uint32_t max_bytes,
                                bool at_least_one) const override;
+    void plan_read(base::Offset from, uint32_t max_bytes, ReadAhead&) const override;
     NextRecord find_record(base::Offset from, base::Offset limit) const override;
 
     base::Offset start() const override { return start_; }

@@ -104,6 +104,15 @@ base::Result<LogRead> PartitionLog::read(base::Offset from, base::Offset limit, 
     return out;
 }
 
+void PartitionLog::plan_read(base::Offset from, uint32_t max_bytes, ReadAhead& to) const {
+    if (from < start_ || from >= end()) return;
+    uint64_t left = max_bytes;
+    size_t i = segment_of(from);
+    do {
+        left = segments_[i]->plan_read(from, left, to);
+    } while (left > 0 && ++i < segments_.size());
+}
+
 NextRecord PartitionLog::find_record(base::Offset from, base::Offset limit) const {
     limit = std::min(limit, end());
     base::Offset last = from;  // the batch before the one that is looked at

@@ -10,7 +10,6 @@ namespace storage {
 
 namespace {
 
-constexpr size_t header_piece = 4096;
 constexpr size_t whole_piece = size_t{256} << 10;
 
 }  // namespace

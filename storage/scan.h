@@ -18,6 +18,9 @@ class Scan {
         whole,    // the checksum of each batch is verified as well
     };
 
+    /// As much is read at each header.
+    static constexpr size_t header_piece = 4096;
+
     /// [from, to) of the file; `from` is where a batch begins.
     Scan(const io::File& file, uint64_t from, uint64_t to, Depth);
 

@@ -367,6 +367,8 @@ void Segment::relocate(io::Disk& disk, const std::string& directory, std::shared
     indexed_from_ = bytes_;
 }
 
+uint32_t Segment::relative_offset(base::Offset offset) const { return relative_to(base_, offset); }
+
 SegmentSummary Segment::summary() const {
     return {base_, end_, bytes_, first_timestamp_, newest_, written_at_};
 }

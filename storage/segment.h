@@ -16,6 +16,8 @@
 
 namespace storage {
 
+class ReadAhead;
+
 /// File names of a segment: its base offset in 20 digits.
 std::string segment_name(base::Offset);  // "00000000000000000042.log"
 std::string index_name(base::Offset);    // "00000000000000000042.index"
@@ -129,6 +131,9 @@ class Segment {
     /// at or past `limit`; with `at_least_one` the first comes whatever its size.
     base::Result<SegmentCut> run(uint64_t position, base::Offset limit, uint64_t most,
                                  bool at_least_one) const;
+    /// Adds what find() and run() would have to read from the disk. Returns the bytes that remain
+    /// for later segments, or 0 if that is unknown.
+    uint64_t plan_read(base::Offset offset, uint64_t max_bytes, ReadAhead&) const;
     /// From where to look for the first record with a timestamp at or past `goal`.
     base::Result<uint64_t> search_from(base::TimestampMs goal) const;
     /// The batches before the one that holds `offset`, or all.
@@ -154,6 +159,7 @@ class Segment {
     Segment(io::Disk&, std::string directory, base::Offset base, base::TimestampMs now);
     std::string path(const std::string& name) const { return directory_ + "/" + name; }
     SegmentSummary summary() const;
+    uint32_t relative_offset(base::Offset) const;
     /// Makes the index cover the whole segment, from the segment if the file is of no use.
     base::Status complete_index() const;
     base::Status rebuild_index() const;

@@ -9,6 +9,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "io/shard.h"
+#include "replication/disk_read.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
 #include "storage/empty_batches.h"
@@ -20,6 +21,7 @@ namespace {
 using kafka::ErrorCode;
 using kafka::FetchRequest;
 using kafka::FetchResponse;
+using replication::DiskRead;
 using replication::Partition;
 
 constexpr auto to_fetch =
@@ -68,6 +70,14 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         std::vector<base::BrokerId> nearer;  // replicas in the client's rack
         base::BrokerId preferred{-1};        // of those, the one to ask instead
         bool in_older_segment = false;       // see starts_in_older_segment()
+    };
+
+    /// What a partition's shard needs of an item.
+    struct PartitionRead {
+        size_t item = 0;
+        base::TopicPartition id;
+        Partition::ReadFrom from;
+        std::vector<base::BrokerId> nearer;
     };
 
     bool by_id() const { return call_->version >= 13; }
@@ -197,25 +207,43 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
             .last_fetched_epoch = item.want.last_fetched_epoch,
             .from_follower = item.from_follower,
             .committed = committed()};
-        auto& partitions = call_->services.partitions;
-        partitions.home(item.place.id)
-            .run([self = shared_from_this(), &partitions, id = item.place.id, from, i,
-                  nearer = item.nearer] {
-                const auto partition = partitions.find(id);
-                if (!partition.ok()) return self->have_read(i, partition.error(), {-1}, false);
-                Partition& here = **partition;
-                const auto read = [self, &here, from, i, nearer] {
-                    auto found = read_of(here, from);
-                    base::BrokerId there{-1};
-                    if (found.ok() && !nearer.empty())
-                        there = preferred_read_replica(nearer, here, from.offset);
-                    const bool older = found.ok() && self->starts_in_older_segment(here, *found);
-                    self->have_read(i, std::move(found), there, older);
-                };
-                // Whoever reads to the end takes an empty answer for it.
-                if (from.offset < here.high_watermark() || here.settled()) return read();
-                here.settle([read](bool) { read(); });
+        call_->services.partitions.home(item.place.id)
+            .run([self = shared_from_this(),
+                  read = PartitionRead{i, item.place.id, from, item.nearer}]() mutable {
+                self->read_partition(std::move(read), true);
             });
+    }
+
+    /// Runs on the partition's shard. It loads only the batches' headers, as fit() may leave the
+    /// records out.
+    void read_partition(PartitionRead read, bool checks_cache) {
+        const auto partition = call_->services.partitions.find(read.id);
+        if (!partition.ok()) return have_read(read.item, partition.error(), {-1}, false);
+        Partition& here = **partition;
+        const bool is_behind = read.from.offset < here.high_watermark();
+        if (is_behind && checks_cache) {
+            DiskRead headers(here, read.from.offset, read.from.max_bytes,
+                             DiskRead::Extent::headers);
+            if (headers.is_needed())
+                return std::move(headers).start(
+                    here.shard(), [self = shared_from_this(), read = std::move(read)]() mutable {
+                        self->read_partition(std::move(read), false);
+                    });
+        }
+        // Whoever reads to the end takes an empty answer for it.
+        if (is_behind || here.settled()) return read_now(here, read);
+        here.settle([self = shared_from_this(), &here, read = std::move(read)](bool) {
+            self->read_now(here, read);
+        });
+    }
+
+    void read_now(const Partition& here, const PartitionRead& read) {
+        auto found = read_of(here, read.from);
+        base::BrokerId there{-1};
+        if (found.ok() && !read.nearer.empty())
+            there = preferred_read_replica(read.nearer, here, read.from.offset);
+        const bool older = found.ok() && starts_in_older_segment(here, *found);
+        have_read(read.item, std::move(found), there, older);
     }
 
     /// Whether the records are fewer than min_bytes, and begin in an older segment than the last
@@ -254,7 +282,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         if (--left_ > 0) return;
         fit();
         const auto now = io::monotonic_clock();
-        if (enough_ || now >= deadline_) return complete();
+        if (enough_ || now >= deadline_) return load_records();
         if (!reply_.is_open()) return;
         wait(deadline_ - now);
     }
@@ -345,6 +373,21 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
             if (const auto partition = partitions.find(id); partition.ok())
                 (*partition)->unwatch(key);
         });
+    }
+
+    /// The connection sends them from the page cache, on its shard.
+    void load_records() {
+        left_ = 1;
+        for (const Item& item : items_) {
+            if (!item.read) continue;
+            DiskRead records(item.read->dir, item.read->records.slices);
+            if (!records.is_needed()) continue;
+            ++left_;
+            std::move(records).start(call_->local.shard, [self = shared_from_this()] {
+                if (--self->left_ == 0) self->complete();
+            });
+        }
+        if (--left_ == 0) complete();
     }
 
     /// For what is sent, so last. What was aborted long ago has to be read from the store, and

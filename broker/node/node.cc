@@ -170,8 +170,9 @@ base::Status Node::Parts::open_broker() {
     size_t count = settings.shards;
     if (count == 0) count = io::usable_cores();
     // Each log directory may keep three busy for long: see SyncQueue::Chore and Removals.
+    constexpr size_t reserved_threads = 3 + replication::LogDir::kReadThreads;
     const size_t dirs = settings.log_dirs.size();
-    shards = io::Shards::start(count, (settings.blocking_threads + 3) * dirs);
+    shards = io::Shards::start(count, (settings.blocking_threads + reserved_threads) * dirs);
     locals = make_locals(*shards, settings);
     partitions = std::make_unique<replication::Partitions>(
         *shards, *disk, *store, settings.id, settings.log_dirs, settings.storage_reserve_bytes,

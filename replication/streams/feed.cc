@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text_slice.h"
+#include "replication/disk_read.h"
 #include "spdlog/spdlog.h"
 
 namespace replication::streams {
@@ -201,13 +202,20 @@ base::Result<std::optional<Chunk>> Feed::next_chunk(Entry& entry, const Partitio
     if (entry.fetched) return take_fetched(entry);
     if (entry.next >= log.end()) return std::optional<Chunk>();
     if (throttled(entry, here)) entry.distance = Entry::far;
-    if (entry.distance == Entry::unknown) RETURN_IF_ERROR(measure(entry, log));
+    if (entry.distance == Entry::unknown) RETURN_IF_ERROR(measure(entry, here));
     if (entry.distance == Entry::near) return read_tail(entry, here, most_bytes);
     catch_up(entry);
     return std::optional<Chunk>();
 }
 
-base::Status Feed::measure(Entry& entry, const storage::Log& log) {
+base::Status Feed::measure(Entry& entry, const Partition& here) {
+    const auto message_bytes = static_cast<uint32_t>(options_.message_bytes);
+    if (DiskRead(here, entry.next, message_bytes, DiskRead::Extent::records).is_needed() ||
+        DiskRead(here, entry.next, options_.near_bytes, DiskRead::Extent::headers).is_needed()) {
+        entry.distance = Entry::far;
+        return base::ok();
+    }
+    const auto& log = here.log();
     ASSIGN_OR_RETURN(const auto all, log.read(entry.next, log.end(), options_.near_bytes, true));
     entry.distance = all.next >= log.end() ? Entry::near : Entry::far;
     return base::ok();

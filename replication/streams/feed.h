@@ -92,9 +92,10 @@ class Feed {
         base::Offset told_purged = 0;
         enum { unknown, near, far } distance = unknown;
         bool queued = false;
-        bool catching_up = false;    // the pool has to read for it, and has not yet
-        bool waits = false;          // for its turn there
-        bool watermark_due = false;  // it is in `watermarks_`
+        bool catching_up = false;     // the pool has to read for it, and has not yet
+        bool waits = false;           // for its turn there
+        bool watermark_due = false;   // it is in `watermarks_`
+        bool headers_loaded = false;  // for the next start_fetch()
         std::optional<Chunk> fetched;
     };
     struct Message {
@@ -114,7 +115,7 @@ class Feed {
     void add(Entry&, size_t most_bytes, Message&);
     base::Result<std::optional<Chunk>> next_chunk(Entry&, const Partition&, size_t most_bytes);
     base::Result<std::optional<Chunk>> read_tail(Entry&, const Partition&, size_t most_bytes);
-    base::Status measure(Entry&, const storage::Log&);
+    base::Status measure(Entry&, const Partition&);
     bool others_want(const Entry&, const Chunk&) const;
     void fail(const Entry&, const base::Status&);
     void retry_failed();
@@ -129,6 +130,7 @@ class Feed {
     void end_fetch();
     void fetch_soon();
     void fetch_next();
+    bool start_loading_headers(Entry&, const Partition&, uint32_t max_bytes);
     bool start_fetch(Entry&, const Partition&);
     void fetched(const base::TopicPartition&, uint64_t session, base::Result<Chunk>);
 

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "replication/disk_read.h"
 #include "replication/streams/feed.h"
 
 // Reads for followers that are far behind.
@@ -72,6 +73,19 @@ void Feed::fetch_next() {
         });
 }
 
+/// The entry keeps its turn.
+bool Feed::start_loading_headers(Entry& entry, const Partition& here, uint32_t max_bytes) {
+    if (std::exchange(entry.headers_loaded, false)) return false;
+    DiskRead headers(here, entry.next, max_bytes, DiskRead::Extent::headers);
+    if (!headers.is_needed()) return false;
+    entry.headers_loaded = fetching_ = true;
+    behind_.push_front(entry.id);
+    std::move(headers).start(world_.home, [alive = std::weak_ptr(alive_)] {
+        if (const auto feed = alive.lock()) (*feed)->end_fetch();
+    });
+    return true;
+}
+
 bool Feed::start_fetch(Entry& entry, const Partition& here) {
     const auto& log = here.log();
     const auto from = std::max(entry.next, log.start());
@@ -80,6 +94,7 @@ bool Feed::start_fetch(Entry& entry, const Partition& here) {
     // A second's worth at most, or a small partition would pass any throttle in one message.
     auto max_bytes = static_cast<int64_t>(options_.message_bytes);
     if (is_throttled) max_bytes = std::min(max_bytes, world_.quotas.rate(entry.id, to_));
+    if (start_loading_headers(entry, here, static_cast<uint32_t>(max_bytes))) return true;
     auto read = log.read(from, log.end(), static_cast<uint32_t>(max_bytes), true);
     if (!read.ok()) {
         fail(entry, read.status());

@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "io/cold_disk.h"
 #include "io/fake_shards.h"
 #include "kafka/records/markers.h"
 #include "replication/streams/follower_stream.h"
@@ -156,9 +157,10 @@ class FeedTest : public ::testing::Test {
     base::TopicPartition id = TestBroker::partition(0);  // the one that the helpers use
     const Options options{.cluster_id = "test", .self = {1}, .feed = {}};
     io::MemoryDisk disk;
+    io::ColdDisk cold{disk};
     storage::MemoryStore store;
     io::FakeShards shards;
-    Partitions partitions{shards, disk, store, {1}, {"/data"}};
+    Partitions partitions{shards, cold, store, {1}, {"/data"}};
     Quotas quotas;
     Followers followers{shards, shards.at(0), partitions, quotas, options};
     LeadersExchange exchange{followers};
@@ -225,6 +227,21 @@ TEST_F(FeedTest, AFollowerIsMadeToAttachAgainAfterAFailedRead) {
     EXPECT_GT(sent[0].offer.from, 0) << "a gap";
     attach(b);
     EXPECT_TRUE(has_all(b));
+}
+
+TEST_F(FeedTest, EvictedRecordsAreReadOffTheShard) {
+    for (int i = 0; i < 10; ++i) append(10'000);
+    shards.settle();
+    cold.evict();
+    attach(c);
+    shards.run_posted();
+    ASSERT_EQ(shards.blocking(), 1u) << "for the headers";
+    shards.run_one_blocking();
+    shards.run_posted();
+    EXPECT_EQ(cold.misses(), 0);
+    shards.settle();
+    EXPECT_EQ(c.take().size(), 1u);
+    EXPECT_TRUE(has_all(c));
 }
 
 TEST_F(FeedTest, SmallBatchesAreNotReadBack) {

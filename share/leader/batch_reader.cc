@@ -11,7 +11,6 @@ namespace {
 
 /// Bounds the time of one turn in a long run of aborted or empty batches.
 constexpr size_t kMaxSkippedBatches = 1000;
-constexpr uint32_t kScanBytes = 64 << 20;
 constexpr base::Offset kAbortedWindowOffsets = 5000;
 
 std::pair<base::ProducerId, base::Offset> producer_and_marker(
@@ -67,7 +66,7 @@ std::optional<LogBatch> BatchReader::read(base::Offset offset) {
 const storage::Scan* BatchReader::seek(base::Offset offset) {
     if (!scan_ || scan_->header().next_offset() != offset ||
         scan_->end() == scanned_.position + scanned_.size) {
-        auto found = partition_.held(offset, kScanBytes);
+        auto found = partition_.held(offset, scan_bytes);
         if (!found.ok()) error = found.error();
         if (!found.ok() || found->slices.empty()) return nullptr;
         scan_.reset();

@@ -42,6 +42,9 @@ struct AbortedLookup {
 /// Record bytes are not read.
 class BatchReader {
   public:
+    /// It looks up this much of the log at a time.
+    static constexpr uint32_t scan_bytes = 1 << 20;
+
     struct Limits {
         uint32_t max_bytes = 0;
         bool at_least_one = true;  // the first batch may exceed max_bytes

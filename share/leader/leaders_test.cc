@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "io/cold_disk.h"
 #include "io/fake_shards.h"
 #include "io/memory_disk.h"
 #include "kafka/records/builder.h"
@@ -117,8 +118,9 @@ class ShareLeaders : public testing::Test {
     const Key key{"g", {{1, 2}, 0}};
     io::FakeShards shards;
     io::MemoryDisk disk;
+    io::ColdDisk cold{disk};
     storage::MemoryStore store;
-    replication::Partitions partitions{shards, disk, store, replication::testing::kSelf, {"/data"}};
+    replication::Partitions partitions{shards, cold, store, replication::testing::kSelf, {"/data"}};
     FakeStateClient state;
     FakeEnvironment environment;
     Leaders leaders{{shards, partitions, state, environment}, {}};
@@ -144,6 +146,14 @@ TEST_F(ShareLeaders, WaitersAreWokenByNewRecordsReleasesAndExpiredLocks) {
     EXPECT_FALSE(woken);
     pass(100);
     EXPECT_TRUE(woken);
+}
+
+TEST_F(ShareLeaders, EvictedRecordsAreReadOffTheShard) {
+    EXPECT_EQ(fetch("a"), "");
+    for (int i = 0; i < 3; ++i) append({std::string(10'000, 'v')});
+    cold.evict();
+    EXPECT_EQ(fetch("a"), "0-2x1");
+    EXPECT_EQ(cold.misses(), 0);
 }
 
 TEST_F(ShareLeaders, SendsOnlyTheBatchesOfAcquiredRecordsWithinMaxBytes) {

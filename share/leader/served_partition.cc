@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kafka/printable.h"
+#include "replication/disk_read.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
 
@@ -176,8 +177,23 @@ kafka::Outcome<replication::Partition*> ServedPartition::begin_fetch() {
 }
 
 SharePartition* ServedPartition::fetchable() {
-    const bool waits = validation_ != Validation::none || looking_up_aborted_ || draining_;
+    const bool waits = validation_ != Validation::none || looking_up_aborted_ || draining_ ||
+                       loading_ == Loading::running;
     return waits ? nullptr : core_.get();
+}
+
+bool ServedPartition::start_disk_read(const replication::Partition& partition) {
+    const auto next = core_->next_offset(shard_.now());
+    if (!next || loading_ == Loading::done) return false;
+    replication::DiskRead records(partition, *next, BatchReader::scan_bytes,
+                                  replication::DiskRead::Extent::records);
+    if (!records.is_needed()) return false;
+    loading_ = Loading::running;
+    std::move(records).start(shard_, while_open([this] {
+                                 loading_ = Loading::done;
+                                 wake_all();
+                             }));
+    return true;
 }
 
 kafka::Outcome<Fetched> ServedPartition::fetch(const FetchOptions& options,
@@ -185,7 +201,8 @@ kafka::Outcome<Fetched> ServedPartition::fetch(const FetchOptions& options,
     const auto partition = begin_fetch();
     if (!partition.ok()) return partition.error();
     Fetched fetched;
-    if (SharePartition* core = fetchable()) {
+    if (SharePartition* core = fetchable(); core != nullptr && !start_disk_read(**partition)) {
+        loading_ = Loading::no;
         const auto now = shard_.now();
         const auto first = core->next_offset(now);
         BatchReader reader(
@@ -212,7 +229,7 @@ kafka::Outcome<uint32_t> ServedPartition::available_bytes(uint32_t max_bytes,
     if (!partition.ok()) return partition.error();
     add_waiter(waiter, **partition);
     const SharePartition* core = fetchable();
-    if (core == nullptr) return 0U;
+    if (core == nullptr || start_disk_read(**partition)) return 0U;
     const auto next = core->next_offset(shard_.now());
     const base::Offset end = (*partition)->readable_end(core->settings().read_committed);
     if (!next || *next >= end) return 0U;

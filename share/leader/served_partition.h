@@ -115,6 +115,8 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     void reload_soon();
     void begin_validation();
     void look_up_aborted(AbortedLookup);
+    /// Returns whether fetches have to wait until the next records are read from the disk.
+    bool start_disk_read(const replication::Partition&);
 
     /// Carries out the core's effects.
     void flush();
@@ -157,6 +159,8 @@ class ServedPartition : public std::enable_shared_from_this<ServedPartition> {
     bool summary_in_flight_ = false;
     base::InstantMs validated_at_;
 
+    /// `done` lets the next fetch go ahead, whatever is cached then.
+    enum class Loading : uint8_t { no, running, done } loading_ = Loading::no;
     AbortedWindow aborted_;
     bool looking_up_aborted_ = false;
     std::optional<kafka::Error> lookup_error_;  // for the next fetch

@@ -1,0 +1,38 @@
+#pragma once
+#include <cstdint>
+#include <span>
+
+#include "base/function.h"
+#include "base/ids.h"
+#include "io/shard.h"
+#include "storage/log.h"
+#include "storage/read_ahead.h"
+
+namespace replication {
+
+class LogDir;
+class Partition;
+
+/// What a reader of a partition needs from the disk. If that is nothing, as for recent records, it
+/// reads at once. Otherwise it lets the log directory's threads fill the page cache first, so that
+/// its shard does not wait. See docs/decisions/0056-readers-fill-the-page-cache-first.md.
+class DiskRead {
+  public:
+    using Extent = storage::ReadAhead::Extent;
+
+    /// For a read from that offset. Call on the partition's shard.
+    DiskRead(const Partition&, base::Offset from, uint32_t max_bytes, Extent);
+    /// For sending slices of a log in that directory, which may be null. Call on any thread.
+    DiskRead(LogDir*, std::span<const storage::FileSlice>);
+
+    bool is_needed() const { return !pages_.empty(); }
+    /// Calls `done` on that shard. By then the partition may be closed, or have another role. The
+    /// caller must not check again, as a failing disk never fills the cache.
+    void start(io::Shard&, base::Function<void()> done) &&;
+
+  private:
+    LogDir* dir_;
+    storage::ReadAhead pages_;
+};
+
+}  // namespace replication
