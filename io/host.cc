@@ -1,5 +1,6 @@
 #include "io/host.h"
 
+#include <sched.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -81,7 +82,11 @@ std::optional<double> cpu_limit(const std::string& root) {
 }
 
 unsigned usable_cores() {
-    const unsigned cores = std::max(1u, std::thread::hardware_concurrency());
+    // Of the main thread. The call fails on a machine with more processors than the set holds.
+    cpu_set_t allowed;
+    const unsigned cores = ::sched_getaffinity(::getpid(), sizeof allowed, &allowed) == 0
+                               ? static_cast<unsigned>(CPU_COUNT(&allowed))
+                               : std::max(1u, std::thread::hardware_concurrency());
     const double limit = std::ceil(cpu_limit().value_or(cores));
     return limit < cores ? std::max(1u, static_cast<unsigned>(limit)) : cores;
 }

@@ -1,6 +1,7 @@
 #include "io/host.h"
 
 #include <gtest/gtest.h>
+#include <sched.h>
 
 #include <filesystem>
 #include <fstream>
@@ -25,6 +26,17 @@ class CpuLimit : public testing::Test {
     const fs::path root_ = fs::path(testing::TempDir()) /
                            testing::UnitTest::GetInstance()->current_test_info()->name();
 };
+
+TEST(UsableCores, AreThoseThatTheProcessIsPinnedTo) {
+    cpu_set_t all;
+    ASSERT_EQ(::sched_getaffinity(0, sizeof all, &all), 0);
+    cpu_set_t one;
+    CPU_ZERO(&one);
+    CPU_SET(::sched_getcpu(), &one);
+    ASSERT_EQ(::sched_setaffinity(0, sizeof one, &one), 0);
+    EXPECT_EQ(usable_cores(), 1u);
+    ASSERT_EQ(::sched_setaffinity(0, sizeof all, &all), 0);
+}
 
 TEST_F(CpuLimit, NoneWithoutControlGroups) { EXPECT_EQ(limit(), std::nullopt); }
 
