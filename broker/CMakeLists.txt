@@ -38,7 +38,7 @@ moldau_library(broker
         rpc/service.cc rpc/share_messages.cc rpc/share_sessions.cc rpc/share_stream.cc rpc/unary.cc
         rpc/broker_produce.cc rpc/share_environment.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
-        shard/fair_worker.cc
+        shard/fair_worker.cc shard/produce_stages.cc
     COLD
         access/access.cc access/file_stamps.cc access/issuer_keys.cc access/jwks_endpoint.cc access/keys.cc
         access/passwords.cc access/revocation_file.cc access/scram_users.cc access/tokens.cc

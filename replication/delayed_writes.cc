@@ -6,10 +6,16 @@
 namespace replication {
 
 void DelayedWrites::add(const storage::Appended& appended, io::Shard& shard,
-                        std::chrono::milliseconds timeout, Callback done) {
-    const auto write = writes_.emplace(appended.last, Write{appended, std::move(done), nullptr});
+                        std::chrono::milliseconds timeout, Callback done, Time* synced_at) {
+    const auto write =
+        writes_.emplace(appended.last, Write{appended, std::move(done), nullptr, synced_at});
     write->second.timer = shard.after(std::max(timeout, std::chrono::milliseconds(0)),
                                       [this, write] { time_out(write); });
+}
+
+void DelayedWrites::mark_synced(base::Offset from, base::Offset to, Time now) {
+    for (auto at = writes_.lower_bound(from); at != writes_.end() && at->first < to; ++at)
+        if (at->second.synced_at != nullptr) *at->second.synced_at = now;
 }
 
 void DelayedWrites::time_out(Writes::iterator write) {

@@ -16,12 +16,14 @@ namespace replication {
 class DelayedWrites {
   public:
     using Callback = base::Function<void(kafka::Outcome<storage::Appended>)>;
+    using Time = std::chrono::steady_clock::time_point;
 
   private:
     struct Write {
         storage::Appended appended;
         Callback done;
         std::unique_ptr<io::Timer> timer;
+        Time* synced_at = nullptr;
     };
     using Writes = std::multimap<base::Offset, Write>;  // by last offset
 
@@ -46,8 +48,11 @@ class DelayedWrites {
     DelayedWrites& operator=(const DelayedWrites&) = delete;
 
     /// The write waits for `appended.last`. After `timeout` it fails with request_timed_out.
+    /// `synced_at` is for mark_synced(), and must live as long as `done`.
     void add(const storage::Appended& appended, io::Shard&, std::chrono::milliseconds timeout,
-             Callback done);
+             Callback done, Time* synced_at = nullptr);
+    /// Notes the time for the writes whose last offset is in [from, to).
+    void mark_synced(base::Offset from, base::Offset to, Time now);
     bool empty() const { return writes_.empty(); }
     /// Completes the writes that wait for `offset` or a lower one.
     void complete_through(base::Offset offset, Completed&);

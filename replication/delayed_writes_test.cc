@@ -43,6 +43,20 @@ TEST_F(DelayedWritesTest, CompletesInOffsetOrderAndOnlyInRun) {
     EXPECT_EQ(shards.timers(), 1u);
 }
 
+TEST_F(DelayedWritesTest, EachWriteKeepsTheTimeOfTheSyncThatCoveredIt) {
+    const DelayedWrites::Time first(std::chrono::seconds(1));
+    const DelayedWrites::Time second(std::chrono::seconds(2));
+    std::vector<DelayedWrites::Time> times(3);
+    for (base::Offset last = 0; last < 3; ++last)
+        writes.add(
+            {.last = last}, shards.at(0), std::chrono::seconds(1), [](const auto&) {},
+            &times[last]);
+    add(1);
+    writes.mark_synced(0, 1, first);
+    writes.mark_synced(1, 2, second);
+    EXPECT_EQ(times, (std::vector{first, second, DelayedWrites::Time()}));
+}
+
 TEST_F(DelayedWritesTest, EachWriteTimesOutOnce) {
     add(1, 100);
     add(2, 50);

@@ -91,9 +91,11 @@ class Partition {
     // ---------------------------------------------------------------------------- for clients
     /// Appends one validated batch, which is used only during the call (offset and epoch are
     /// written into it). `done` runs when `acks` is satisfied, or with 6, 7, 19, 20, 45, 47, 56 …
-    /// `guards_order`: see UnknownProducers.
+    /// `guards_order`: see UnknownProducers. `synced_at` gets the time of the sync that it has
+    /// waited for, if any, and must live as long as `done`.
     void append(const kafka::BatchBytes&, Acks, std::chrono::milliseconds timeout, AppendDone done,
-                storage::Sequences = storage::Sequences::checked, bool guards_order = true);
+                storage::Sequences = storage::Sequences::checked, bool guards_order = true,
+                DelayedWrites::Time* synced_at = nullptr);
     /// Ends a producer's transaction here, with acks=all. Errors as of append(), and 52. See
     /// storage::Log::append_marker.
     void append_marker(const kafka::TransactionMarker&, int16_t transaction_version,
@@ -373,7 +375,8 @@ class Partition {
     /// to this leader: likewise.
     bool has_overtaken(base::ProducerId, const kafka::Outcome<storage::Appended>&);
     void appended(kafka::Outcome<storage::Appended>, uint64_t bytes, Acks,
-                  std::chrono::milliseconds timeout, AppendDone done);
+                  std::chrono::milliseconds timeout, AppendDone done,
+                  DelayedWrites::Time* synced_at = nullptr);
     kafka::Error not_in_log(base::Offset) const;
     kafka::Outcome<storage::LogRead> read_records(const ReadFrom&, base::Offset limit) const;
     kafka::Outcome<storage::LogRead> read_log(base::Offset from, base::Offset limit,

@@ -36,7 +36,8 @@ Error failed(const base::Status& why) {
 }  // namespace
 
 void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds timeout,
-                       AppendDone done, storage::Sequences sequences, bool guards_order) {
+                       AppendDone done, storage::Sequences sequences, bool guards_order,
+                       DelayedWrites::Time* synced_at) {
     CHECK(shard_.here());
     if (is_copy() && serving()) return done(read_only());
     if (handover_ || is_demoted()) return done(not_leading());
@@ -51,7 +52,7 @@ void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds t
     if (may_wait && has_overtaken(header.producer_id(), outcome)) return done(too_early());
     if (outcome.ok()) traffic_.bytes_in += batch.size();
     if (outcome.ok() && !outcome->duplicate && has_followers()) exchange_.appended(id_, batch);
-    appended(std::move(outcome), batch.size(), acks, timeout, std::move(done));
+    appended(std::move(outcome), batch.size(), acks, timeout, std::move(done), synced_at);
 }
 
 bool Partition::comes_too_early(const kafka::BatchView& batch) {
@@ -87,14 +88,14 @@ void Partition::append_marker(const kafka::TransactionMarker& marker, int16_t tr
 }
 
 void Partition::appended(kafka::Outcome<storage::Appended> outcome, uint64_t bytes, Acks acks,
-                         milliseconds timeout, AppendDone done) {
+                         milliseconds timeout, AppendDone done, DelayedWrites::Time* synced_at) {
     if (!outcome.ok()) {
         note(log_->health());
         return done(outcome.error());
     }
     if (!outcome->duplicate) grew(bytes);
     if (acks == Acks::all && outcome->last >= high_watermark())
-        return produces_.add(*outcome, shard_, timeout, std::move(done));
+        return produces_.add(*outcome, shard_, timeout, std::move(done), synced_at);
     if (acks != Acks::all) answered_ = std::max(answered_, outcome->last + 1);
     done(*std::move(outcome));
 }

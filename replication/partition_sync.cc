@@ -70,7 +70,10 @@ void Partition::finish_sync(const storage::Sync& sync, const base::Status& statu
                             std::chrono::microseconds took) {
     syncing_ = false;
     if (dir_) dir_->sync_times(shard_).add(static_cast<uint64_t>(took.count()));
+    const base::Offset was_synced = log_->synced();
     log_->synced(sync, status);
+    if (!options_.write_caching && !produces_.empty())
+        produces_.mark_synced(was_synced, log_->synced(), std::chrono::steady_clock::now());
     if (after_sync_) std::exchange(after_sync_, nullptr)();
     if (log_->health().ok() && absl::IsResourceExhausted(status)) return sync_again_later();
     if (!status.ok()) return note(status);

@@ -14,12 +14,21 @@ void append_all(std::vector<T>& to, const std::vector<T>& more) {
     to.insert(to.end(), more.begin(), more.end());
 }
 
+/// Of the values that were added since `before`.
+std::optional<int64_t> recent_percentile(base::Histogram all, const base::Histogram& before,
+                                         double percent) {
+    all.subtract(before);
+    if (all.count() == 0) return std::nullopt;
+    return static_cast<int64_t>(all.percentile(percent));
+}
+
 }  // namespace
 
 void Sample::add(const Sample& other) {
     bytes_in += other.bytes_in;
     bytes_out += other.bytes_out;
     produce_us.add(other.produce_us);
+    produce_stages.add(other.produce_stages);
     append_all(offsets_partitions, other.offsets_partitions);
     append_all(groups, other.groups);
     append_all(high_watermarks, other.high_watermarks);
@@ -35,8 +44,9 @@ void Charts::add(const Sample& sample, const metadata::Image& image, bool stale,
 }
 
 void Charts::add_traffic(const Sample& sample, Point& point) {
-    const auto before = std::exchange(
-        previous_, Counters{point.at, sample.bytes_in, sample.bytes_out, sample.produce_us});
+    const auto before =
+        std::exchange(previous_, Counters{point.at, sample.bytes_in, sample.bytes_out,
+                                          sample.produce_us, sample.produce_stages});
     const auto elapsed_ms = before ? point.at - before->at : 0;
     // Averaging over a period without samples would hide that the broker stalled.
     if (elapsed_ms <= 0 || elapsed_ms >= 2 * interval_ms) return;
@@ -45,11 +55,11 @@ void Charts::add_traffic(const Sample& sample, Point& point) {
     };
     point.bytes_in_per_second = rate(sample.bytes_in - before->bytes_in);
     point.bytes_out_per_second = rate(sample.bytes_out - before->bytes_out);
-    auto recent = sample.produce_us;
-    recent.subtract(before->produce_us);
-    if (recent.count() == 0) return;
-    point.produce_p50_us = static_cast<int64_t>(recent.percentile(50));
-    point.produce_p99_us = static_cast<int64_t>(recent.percentile(99));
+    point.produce_p50_us = recent_percentile(sample.produce_us, before->produce_us, 50);
+    point.produce_p99_us = recent_percentile(sample.produce_us, before->produce_us, 99);
+    for (size_t stage = 0; stage < point.stage_p99_us.size(); ++stage)
+        point.stage_p99_us[stage] = recent_percentile(sample.produce_stages.of(stage),
+                                                      before->produce_stages.of(stage), 99);
 }
 
 bool Charts::in_sync(const metadata::Partition& partition) const {
@@ -115,13 +125,17 @@ void Charts::expire(base::InstantMs now) {
 
 Json Charts::json(base::InstantMs now) const {
     auto points = Json::array();
-    for (const auto& point : points_)
+    for (const auto& point : points_) {
         points.push_back({{"ago_ms", now - point.at},
                           {"bytes_in", or_null(point.bytes_in_per_second)},
                           {"bytes_out", or_null(point.bytes_out_per_second)},
                           {"produce_p50_us", or_null(point.produce_p50_us)},
                           {"produce_p99_us", or_null(point.produce_p99_us)},
                           {"lag", or_null(point.lag)}});
+        for (size_t stage = 0; stage < point.stage_p99_us.size(); ++stage)
+            points.back()[std::string(metrics::ProduceStages::names[stage]) + "_p99_us"] =
+                or_null(point.stage_p99_us[stage]);
+    }
     return {{"broker", self_.value},
             {"interval_ms", interval_ms},
             {"lag_covers_cluster", !partial_at_},

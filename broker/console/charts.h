@@ -1,4 +1,5 @@
 #pragma once
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -14,6 +15,7 @@
 #include "base/time.h"
 #include "broker/console/json.h"
 #include "broker/monitor/cluster_json.h"
+#include "broker/shard/produce_stages.h"
 #include "metadata/image.h"
 
 namespace broker::console {
@@ -31,6 +33,7 @@ struct Sample {
     uint64_t bytes_in = 0;
     uint64_t bytes_out = 0;
     base::Histogram produce_us{3};
+    metrics::ProduceStages produce_stages = {};
 
     /// The partitions of __consumer_offsets whose groups are all in `groups`.
     std::vector<base::PartitionIndex> offsets_partitions = {};
@@ -68,6 +71,7 @@ class Charts {
         std::optional<int64_t> bytes_out_per_second = {};
         std::optional<int64_t> produce_p50_us = {};
         std::optional<int64_t> produce_p99_us = {};
+        std::array<std::optional<int64_t>, metrics::ProduceStages::names.size()> stage_p99_us = {};
         std::optional<int64_t> lag = {};
     };
     struct Counters {
@@ -75,6 +79,7 @@ class Charts {
         uint64_t bytes_in = 0;
         uint64_t bytes_out = 0;
         base::Histogram produce_us;
+        metrics::ProduceStages produce_stages;
     };
     /// The lag of one group.
     struct Lag {

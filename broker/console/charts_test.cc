@@ -57,6 +57,17 @@ TEST_F(ConsoleChartsTest, RatesAndLatencyCoverOneInterval) {
     EXPECT_TRUE(idle["produce_p99_us"].is_null()) << "no request has a latency";
 }
 
+TEST_F(ConsoleChartsTest, StagesThatNoBatchPassedHaveNoValue) {
+    step();
+    const metrics::ProduceTimes::Time end(std::chrono::microseconds(7));
+    sample.produce_stages.add(
+        metrics::ProduceTimes{.appended = end, .committed = end, .returned = end});
+    const auto point = step();
+    EXPECT_EQ(point["append_p99_us"], 7);
+    EXPECT_TRUE(point.at("sync_p99_us").is_null());
+    EXPECT_TRUE(step().at("append_p99_us").is_null());
+}
+
 TEST_F(ConsoleChartsTest, MissedSamplesLeaveAGap) {
     step();
     EXPECT_TRUE(step(4 * Charts::interval_ms)["bytes_out"].is_null());

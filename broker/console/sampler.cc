@@ -38,7 +38,8 @@ Sample sample_shard(const Services& services, const Local& local) {
         kafka::row_of(kafka::apis, static_cast<int16_t>(kafka::ApiKey::produce));
     Sample sample{.bytes_in = local.counters.all().bytes_in,
                   .bytes_out = local.counters.all().bytes_out,
-                  .produce_us = local.counters.requests()[produce_row]};
+                  .produce_us = local.counters.requests()[produce_row],
+                  .produce_stages = local.counters.produce_stages};
     if (!local.image->topic(metadata::offsets_topic)) return sample;
     size_t budget = kMaxSampledOffsets;
     services.groups.each_replayed(local.shard, [&](int32_t index, const groups::Groups& groups) {

@@ -34,6 +34,7 @@ Scrape::Scrape(Observed observed)
         authorizations.add(shard->counters.authorizations());
         for (size_t quota = 0; quota < throttled.size(); ++quota)
             throttled[quota].add(shard->counters.throttled()[quota]);
+        produce_stages.add(shard->counters.produce_stages);
         syncs_us.add(shard->syncs_us);
         for (const auto& [id, of_topic] : shard->counters.by_topic())
             if (const auto topic = image->topic(id)) traffic_by_topic[topic->name].add(of_topic);

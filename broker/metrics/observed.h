@@ -93,6 +93,7 @@ struct Scrape : Observed {
     std::array<Throttling, rights::kQuotas> throttled;  // by rights::Quota
     std::map<std::string, Traffic> traffic_by_topic;
     std::vector<base::Histogram> requests_us;
+    ProduceStages produce_stages;
     base::Histogram syncs_us{3};
 };
 

@@ -24,6 +24,12 @@ void each_request(const Scrape& s, bool with_kinds_of_fetch, Tell tell) {
     }
 }
 
+void add_produce_stages(const Scrape& s, Samples& to) {
+    for (size_t stage = 0; stage < ProduceStages::names.size(); ++stage)
+        to.add(s.produce_stages.of(stage), kMicrosecond,
+               {std::string(ProduceStages::names[stage])});
+}
+
 void tell_idle(const Scrape& s, Samples& to) {
     double idle = 0, loops = 0;
     for (const auto& loop : s.loops) {
@@ -93,6 +99,16 @@ Section of_clients() {
                      to.add(s.requests_us[row], kMicrosecond, {name});
                  });
              }},
+            {"moldau_produce_stage_seconds",
+             Kind::histogram,
+             "seconds",
+             {"stage"},
+             "Time of each accepted batch by stage: \"queue\" for validation and the wait for its "
+             "partition's shard, \"append\", \"sync\" for this broker's disk, \"followers\" for "
+             "the "
+             "in-sync replicas after that, and \"response\" for the return to its connection's "
+             "shard.",
+             add_produce_stages},
             {"kafka_network_socketserver_networkprocessoravgidle_percent",
              Kind::gauge,
              "",

@@ -80,6 +80,21 @@ TEST_F(TableTest, CountsRequestsAndTheirTime) {
     EXPECT_THAT(told, HasSubstr("totaltimems{request=\"Produce\",quantile=\"0.999\"} 70"));
 }
 
+TEST_F(TableTest, AProduceCountsInTheStagesThatItPassed) {
+    const auto at = [](int seconds) { return ProduceTimes::Time(std::chrono::seconds(seconds)); };
+    auto shard = std::make_shared<ShardFigures>();
+    shard->counters.produce_stages.add(
+        ProduceTimes{at(1), at(2), at(4), at(7), at(11), at(16), true});
+    shard->counters.produce_stages.add(ProduceTimes{at(1), at(1), at(1), {}, at(1), at(1), false});
+    observed.shards = {shard, shard};
+    const auto scraped = text();
+    for (const auto* sample : {"sum{stage=\"queue\"} 2\n", "sum{stage=\"append\"} 4\n",
+                               "sum{stage=\"sync\"} 6\n", "sum{stage=\"followers\"} 8\n",
+                               "sum{stage=\"response\"} 10\n", "count{stage=\"append\"} 4\n",
+                               "count{stage=\"sync\"} 2\n", "count{stage=\"followers\"} 2\n"})
+        EXPECT_THAT(scraped, HasSubstr(std::string("moldau_produce_stage_seconds_") + sample));
+}
+
 TEST_F(TableTest, CountsLogInsAndSessionsThatHaveExpired) {
     auto shard = std::make_shared<ShardFigures>();
     shard->counters.logins = {.succeeded = 3, .failed = 2, .expired = 1};

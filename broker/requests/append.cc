@@ -102,6 +102,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     }
 
   private:
+    using Clock = std::chrono::steady_clock;
+
     /// The previous leader sends its clients here while it is still handing over.
     bool is_about_to_lead(const Resolved& found) const {
         if (found.error != ErrorCode::not_leader_or_follower ||
@@ -246,6 +248,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
                           true, -1);
         const auto log_end = partition->log().end();
         in_append_call_ = true;
+        times_.append_began = Clock::now();
         partition->append(
             batch_, acks, timeout,
             [self = shared_from_this(), partition](const kafka::Outcome<storage::Appended>& done) {
@@ -254,9 +257,14 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
                 const bool rejected = self->in_append_call_ && !done.ok() &&
                                       done.error().code != ErrorCode::kafka_storage_error;
                 const auto start = done.ok() ? partition->log().start() : -1;
+                self->times_.committed = Clock::now();
+                self->times_.waited_for_replicas = !self->in_append_call_;
+                if (self->in_append_call_) self->times_.appended = self->times_.committed;
                 self->finish(done, rejected, start);
             },
-            sequences_, guards_order_);
+            sequences_, guards_order_, &times_.synced);
+        // Once it has finished, the times belong to the connection's shard.
+        if (!is_finished_) times_.appended = Clock::now();
         in_append_call_ = false;
         if (sender_ && !sender_->forwarded && partition->log().end() != log_end)
             record_direct_batch();
@@ -273,6 +281,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     }
 
     void finish(const kafka::Outcome<storage::Appended>& done, bool rejected, base::Offset start) {
+        is_finished_ = true;
         if (!done.ok() && refused_batches_) ++refused_batches_->refusals;
         local_.shard.run([self = shared_from_this(), done, rejected, start] {
             if (!done.ok()) {
@@ -319,6 +328,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         const auto messages =
             done.duplicate ? 0 : static_cast<uint64_t>(done.last - done.first + 1);
         local_.counters.produced(id_.topic, messages, done.duplicate ? 0 : batch_.size());
+        times_.returned = Clock::now();
+        local_.counters.produce_stages.add(times_);
     }
 
     void reject(const kafka::BatchRefused& refused) {
@@ -361,6 +372,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     std::optional<Sender> sender_;
     AppendOutcome outcome_;
     bool in_append_call_ = false;  // inside Partition::append; used on its shard
+    bool is_finished_ = false;     // used on that shard too
+    metrics::ProduceTimes times_{.began = Clock::now()};
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "base/histogram.h"
 #include "base/ids.h"
+#include "broker/shard/produce_stages.h"
 #include "kafka/api.h"
 #include "kafka/errors.h"
 #include "metadata/image.h"
@@ -89,6 +90,7 @@ class Counters {
     void forget_topics(const metadata::Image& but_of);
 
     Logins logins;
+    ProduceStages produce_stages;
 
     const Traffic& all() const { return all_; }
     const ByTopic& by_topic() const { return by_topic_; }

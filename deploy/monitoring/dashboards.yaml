@@ -55,6 +55,13 @@ moldau-overview:
         p99.9: |-
           histogram_quantile(0.999, sum by (le) (
             rate(moldau_request_seconds_bucket{JOB,request="Produce"}[$__rate_interval])))
+    - title: Stages of a produce, p99
+      about: Shows where slow produces spend their time.
+      unit: s
+      queries:
+        "{{stage}}": |-
+          histogram_quantile(0.99, sum by (le, stage) (
+            rate(moldau_produce_stage_seconds_bucket{JOB}[$__rate_interval])))
     - title: Time of a sync, p99
       about: acks=all is answered after it.
       unit: s

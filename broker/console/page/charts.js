@@ -79,6 +79,7 @@ function chart(data, spec) {
 }
 
 const latency = (us) => (us < 1e6 ? `${compact.format(us / 1e3)} ms` : `${compact.format(us / 1e6)} s`);
+const stages = ["Queue", "Append", "Sync", "Followers", "Response"];
 const lagSpec = { title: "Consumer lag", lines: [["lag", "Messages"]], knownBy: "lag", format: compact.format, minTop: 10 };
 
 export function brokerCharts(data) {
@@ -90,6 +91,9 @@ export function brokerCharts(data) {
     chart(data, {
       title: "Produce latency", lines: [["produce_p50_us", "Median"], ["produce_p99_us", "p99"]], knownBy: "bytes_in", absent: "none", minTop: 1000,
       format: latency, source: `Only Kafka clients of ${broker}.` }),
+    chart(data, {
+      title: "Produce stages, p99", lines: stages.map((name) => [`${name.toLowerCase()}_p99_us`, name]), knownBy: "bytes_in", absent: "none", minTop: 1000,
+      format: latency, source: `Only partitions that ${broker} leads.` }),
     chart(data, {
       ...lagSpec,
       source: data.lag_covers_cluster ? "All groups of the cluster." : `Only groups and partitions with a replica on ${broker}.` }));

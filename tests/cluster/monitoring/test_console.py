@@ -188,8 +188,9 @@ def test_every_broker_has_the_history_of_a_group(console):
 
 def test_a_chart_has_gaps_where_it_has_no_values(console):
     lags = {15: 1, 14: 2, 13: None, 12: 3, 11: 4, 2: 5, 1: 6}
-    points = [{"ago_ms": 60_000 * minutes, "lag": lag, "bytes_in": None, "bytes_out": None,
-               "produce_p50_us": None, "produce_p99_us": None} for minutes, lag in lags.items()]
+    others = ["bytes_in", "bytes_out", "produce_p50_us",
+              *(f"{name}_p99_us" for name in ("produce", "queue", "append", "sync", "followers", "response"))]
+    points = [{"ago_ms": 60_000 * minutes, "lag": lag, **dict.fromkeys(others)} for minutes, lag in lags.items()]
     with Browser() as browser:
         browser.open(url(console, "security"))
         path, text = browser.run("""return import('./charts.js').then(({brokerCharts}) => {

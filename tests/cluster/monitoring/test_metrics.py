@@ -54,6 +54,9 @@ def test_what_clients_do_is_counted(three):
     assert leader("kafka_log_log_size", topic="orders", partition="0") == bytes_in
     assert leader("moldau_request_seconds_count", request="Produce") >= 1
     assert leader("moldau_fsync_seconds_count") >= 1
+    for stage in ("queue", "append", "sync", "followers", "response"):
+        assert leader("moldau_produce_stage_seconds_count", stage=stage) >= 1
+        assert leader("moldau_produce_stage_seconds_sum", stage=stage) < 600
     assert 0 <= leader("kafka_network_socketserver_networkprocessoravgidle_percent") <= 1
     three.produce("orders", ["one more"])
     assert total(everywhere(three), topics + "messagesin_total") == total(
