@@ -28,7 +28,7 @@ TEST(PageCache, TellsEvictedBytesFromCachedOnes) {
     ASSERT_EQ(::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED), 0);
     read_into_page_cache(file.get(), 0, half / 2, 0);
     EXPECT_TRUE(is_in_page_cache(file.get(), 0, half / 2));
-    // A probe starts to read, and a quick disk may finish before it returns. Not for all of them.
+    // Without read-ahead, a probe that a quick disk serves at once does not help the next one.
     ASSERT_EQ(::posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM), 0);
     EXPECT_FALSE(is_in_page_cache(file.get(), 0, 2 * half));
 }

@@ -10,7 +10,6 @@ namespace bench {
 
 namespace {
 
-constexpr std::chrono::milliseconds interval{1};
 constexpr int64_t warm_up_round_trips = 500;
 
 }  // namespace
@@ -22,8 +21,10 @@ std::optional<double> parse_seconds(const char* text) {
     return std::nullopt;
 }
 
-RoundTrips::RoundTrips(double seconds, std::vector<pid_t> processes)
-    : total_(warm_up_round_trips + std::llround(std::chrono::duration<double>(seconds) / interval)),
+RoundTrips::RoundTrips(double seconds, std::vector<pid_t> processes, Schedule schedule)
+    : schedule_(schedule),
+      total_(warm_up_round_trips +
+             std::llround(std::chrono::duration<double>(seconds) / schedule.interval)),
       processes_(std::move(processes)),
       due_(Clock::now()) {}
 
@@ -35,7 +36,7 @@ void RoundTrips::end() {
         after_warm_up_ = read_usage();
         due_ = warm_up_end_ = Clock::now();  // drops the backlog of the startup
     }
-    due_ += interval;
+    due_ += schedule_.interval;
 }
 
 RoundTrips::Figures RoundTrips::figures() const {

@@ -21,8 +21,14 @@ inline constexpr size_t ack_bytes = 60;
 /// Parses the duration of a measurement: from a millisecond to an hour.
 std::optional<double> parse_seconds(const char* text);
 
-/// Schedules 1,000 round trips a second, one at a time, and measures them after a warm-up. Latency
-/// counts from begin(), so a backlog shows as a lower rate.
+struct Schedule {
+    std::chrono::milliseconds interval{1};
+    /// Latency counts from when a round trip was due. Otherwise it counts from begin(), and a
+    /// backlog shows as a lower rate.
+    bool is_open_loop = false;
+};
+
+/// Schedules round trips, one at a time, and measures them after a warm-up.
 class RoundTrips {
   public:
     using Clock = std::chrono::steady_clock;
@@ -37,12 +43,12 @@ class RoundTrips {
     };
 
     /// `processes` are those whose CPU time and context switches count.
-    RoundTrips(double seconds, std::vector<pid_t> processes);
+    RoundTrips(double seconds, std::vector<pid_t> processes, Schedule = {});
 
     bool done() const { return completed_ == total_; }
     /// When the next round trip should begin.
     Clock::time_point due() const { return due_; }
-    void begin() { started_ = Clock::now(); }
+    void begin() { started_ = schedule_.is_open_loop ? due_ : Clock::now(); }
     void end();
 
     /// Runs all round trips on this thread.
@@ -68,6 +74,7 @@ class RoundTrips {
 
     UsageByThread read_usage() const;
 
+    const Schedule schedule_;
     const int64_t total_;  // includes the warm-up
     const std::vector<pid_t> processes_;
     int64_t completed_ = 0;

@@ -4,12 +4,17 @@
 // Prints one line of JSON: the three servers' CPU time and context switches per batch, the
 // latency from sending to acknowledgement, and the rate that was reached.
 //
-//     moldau_small_pipeline FOLDER SECONDS [sync]
+//     moldau_small_pipeline FOLDER SECONDS [sync [RECORDS_PER_SECOND]]
+//
+// With a rate, the client sends the records of 5 ms as one batch, like a producer with the default
+// linger, and latency counts from when the batch was due.
 #include <fcntl.h>
 
 #include <array>
 #include <cstdio>
+#include <cstdlib>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,8 +26,14 @@
 namespace bench {
 namespace {
 
-using Batch = std::array<char, batch_bytes>;
+using Batch = std::vector<char>;
 using Ack = std::array<char, ack_bytes>;
+
+struct Load {
+    bool sync = false;
+    size_t bytes = batch_bytes;
+    Schedule schedule = {};
+};
 
 /// A new file, which is removed when this is destroyed.
 class ScratchFile {
@@ -91,14 +102,14 @@ void await_ack(int fd) {
 
 /// Acknowledges each batch once this server and its followers, if any, have appended it.
 void serve(int listener, const std::vector<int>& follower_listeners, const std::string& path,
-           bool sync) {
+           const Load& load) {
     // The connections come first, so that the peers notice if the files can't be created.
     const int sender = accept_one(listener);
     std::vector<int> followers;
     for (const int follower : follower_listeners) followers.push_back(connect_to(follower));
-    Replica replica(path, sync);
+    Replica replica(path, load.sync);
     constexpr Ack ack{};
-    for (Batch batch; read_chunk(sender, batch);) {
+    for (Batch batch(load.bytes); read_chunk(sender, batch);) {
         for (const int fd : followers) write_all(fd, batch.data(), batch.size());
         replica.append(batch);
         for (const int fd : followers) await_ack(fd);
@@ -106,11 +117,11 @@ void serve(int listener, const std::vector<int>& follower_listeners, const std::
     }
 }
 
-RoundTrips::Figures produce(int listener, double seconds, std::vector<pid_t> servers) {
+RoundTrips::Figures produce(int listener, double seconds, const Load& load,
+                            std::vector<pid_t> servers) {
     const int leader = connect_to(listener);
-    Batch batch;
-    batch.fill('x');
-    RoundTrips round_trips(seconds, std::move(servers));
+    const Batch batch(load.bytes, 'x');
+    RoundTrips round_trips(seconds, std::move(servers), load.schedule);
     round_trips.run([&] {
         write_all(leader, batch.data(), batch.size());
         await_ack(leader);
@@ -120,14 +131,14 @@ RoundTrips::Figures produce(int listener, double seconds, std::vector<pid_t> ser
     return figures;
 }
 
-bool run(const std::string& folder, double seconds, bool sync) {
+bool run(const std::string& folder, double seconds, const Load& load) {
     const int leader = listen_anywhere();
     const std::vector<int> followers{listen_anywhere(), listen_anywhere()};
     const RoundTrips::Figures figures =
-        produce(leader, seconds,
-                {in_child([&] { serve(leader, followers, folder + "/leader", sync); }),
-                 in_child([&] { serve(followers[0], {}, folder + "/follower-0", sync); }),
-                 in_child([&] { serve(followers[1], {}, folder + "/follower-1", sync); })});
+        produce(leader, seconds, load,
+                {in_child([&] { serve(leader, followers, folder + "/leader", load); }),
+                 in_child([&] { serve(followers[0], {}, folder + "/follower-0", load); }),
+                 in_child([&] { serve(followers[1], {}, folder + "/follower-1", load); })});
     std::printf(
         "{\"cpu_us\": %.1f, \"context_switches\": %.2f, \"p50_ms\": %.3f, \"p99_ms\": %.3f, "
         "\"batches_per_s\": %.0f}\n",
@@ -136,15 +147,30 @@ bool run(const std::string& folder, double seconds, bool sync) {
     return wait_for_children();
 }
 
+/// From the arguments after SECONDS.
+std::optional<Load> parse_load(std::span<char*> arguments) {
+    constexpr std::chrono::milliseconds linger{5};
+    constexpr long batches_per_second = std::chrono::seconds(1) / linger;
+    if (arguments.empty()) return Load();
+    if (arguments.size() > 2 || std::string_view(arguments[0]) != "sync") return std::nullopt;
+    if (arguments.size() == 1) return Load{.sync = true};
+    const long records = std::strtol(arguments[1], nullptr, 10) / batches_per_second;
+    if (records < 1 || records > 10'000) return std::nullopt;
+    return Load{.sync = true,
+                .bytes = static_cast<size_t>(records) * batch_bytes,
+                .schedule = {linger, true}};
+}
+
 }  // namespace
 }  // namespace bench
 
 int main(int argc, char** argv) {
-    const bool sync = argc == 4 && std::string_view(argv[3]) == "sync";
-    const auto seconds = argc == 3 || sync ? bench::parse_seconds(argv[2]) : std::nullopt;
-    if (!seconds) {
-        std::fprintf(stderr, "usage: moldau_small_pipeline FOLDER SECONDS [sync]\n");
+    const auto seconds = argc >= 3 ? bench::parse_seconds(argv[2]) : std::nullopt;
+    const auto load = seconds ? bench::parse_load({argv + 3, argv + argc}) : std::nullopt;
+    if (!seconds || !load) {
+        std::fprintf(stderr,
+                     "usage: moldau_small_pipeline FOLDER SECONDS [sync [RECORDS_PER_SECOND]]\n");
         return 2;
     }
-    return bench::run(argv[1], *seconds, sync) ? 0 : 1;
+    return bench::run(argv[1], *seconds, *load) ? 0 : 1;
 }

@@ -1,0 +1,126 @@
+"""Measures the tail latency of small keyed records on three nodes: synced, with write.caching, and in the bare pipeline.
+
+    ./dev bench tail [--quick] [--only CASE]... [--rounds N] [--program FILE]
+
+Kafka's Java producer sends records of 1 KiB in an open loop. The cases take turns, each on a new cluster. The table
+goes to standard output, and the figures to BUILD/bench/tail.json.
+"""
+
+import argparse
+import collections
+import json
+import math
+import pathlib
+import subprocess
+import sys
+import types
+from typing import NamedTuple
+
+from bench.common import arguments
+from bench.common.report import markdown_table, spread
+from bench.common.results import machine, progress, write_json
+from bench.suite.cluster import PARTITIONS, Cluster
+from bench.suite.generators import Figures, JavaGenerator, Step
+from tests.harness.nodes import ALL, Moldau
+from tests.harness.ports import http_port
+from tests.programs import java
+from tests.support.web import Metrics
+
+PORT = 22590
+SECONDS, QUICK_SECONDS, WARM_UP_SECONDS, CLIENT_WARM_UP_SECONDS = 20, 3, 3, 15
+STAGES = ("queue", "append", "sync", "followers", "response")
+BARE = "bare"
+
+Buckets = collections.Counter[tuple[str, float]]  # cumulative counts by stage and upper bound
+
+
+class Case(NamedTuple):
+    rate: int
+    partitions: int = PARTITIONS
+    settings: str = ""
+
+
+CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=true\n"), BARE: Case(20_000, 1),
+         "few-partitions": Case(5000), "many-partitions": Case(5000, 1000)}
+
+
+def stage_buckets() -> Buckets:
+    buckets: Buckets = collections.Counter()
+    for node in ALL:
+        for name, labels, value in Metrics(types.SimpleNamespace(port=PORT), node).samples:
+            if name == "moldau_produce_stage_seconds_bucket":
+                buckets[labels["stage"], float(labels["le"])] += int(value)
+    return buckets
+
+
+def stage_p99_ms(buckets: Buckets) -> Figures:
+    """The upper bound of the bucket, for the stages that any batch has passed."""
+    return {stage: 1000 * min(bound for (name, bound), count in buckets.items()
+                              if name == stage and count >= 0.99 * total)
+            for stage in STAGES if (total := buckets[stage, math.inf])}
+
+
+def measure_bare(case: Case, options: argparse.Namespace) -> Figures:
+    command = [options.build / "moldau_small_pipeline", options.build / "bench", options.seconds, "sync", case.rate]
+    return dict(json.loads(subprocess.check_output(list(map(str, command)))))
+
+
+def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -> Figures:
+    with MonitoredNodes(options.program, options.build / "bench/tail", PORT) as nodes:
+        nodes.settle()
+        cluster = Cluster(nodes)
+        cluster.start(case.settings)
+        if case.partitions != PARTITIONS:
+            cluster.create_topics(case.partitions)
+        is_new_client = generator.process is None and not options.quick
+        generator.events(case.rate, Step(cluster, CLIENT_WARM_UP_SECONDS if is_new_client else WARM_UP_SECONDS, None))
+        before = stage_buckets()
+        figures = generator.events(case.rate, Step(cluster, options.seconds, None))
+        return figures | stage_p99_ms(stage_buckets() - before)
+
+
+class MonitoredNodes(Moldau):
+    def default_properties(self, node: int) -> str:
+        return f"{super().default_properties(node)}http.listener=127.0.0.1:{http_port(self.port(node))}\n"
+
+
+def table(results: dict[str, list[Figures]]) -> str:
+    def cell(rounds: list[Figures], key: str) -> str:
+        if any(figures.get("errors") for figures in rounds):
+            return "does not keep up"
+        values = [figures[key] for figures in rounds if key in figures]
+        return spread(values) if values else ""
+
+    return markdown_table(
+        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", *(f"{stage}: p99 below" for stage in STAGES)],
+        ([name, f"{CASES[name].rate:,}", f"{CASES[name].partitions:,}",
+          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", *STAGES))] for name, rounds in results.items()))
+
+
+def main() -> int:
+    parser = arguments.parser(__doc__, list(CASES))
+    parser.add_argument("--rounds", type=int)
+    parser.add_argument("--program", type=pathlib.Path, metavar="FILE", help="another build of moldau")
+    options = arguments.read(parser)
+    options.program = options.program or options.build / "moldau"
+    options.seconds = QUICK_SECONDS if options.quick else SECONDS
+    arguments.require_java()
+    java.install()
+    (options.build / "bench").mkdir(exist_ok=True)
+    generator = JavaGenerator(options.build / "bench/java-load.log")
+    results: dict[str, list[Figures]] = {name: [] for name in CASES if name in (options.only or CASES)}
+    try:
+        for _ in range(options.rounds):
+            for name, rounds in results.items():
+                case = CASES[name]
+                rounds.append(measure_bare(case, options) if name == BARE else measure(case, options, generator))
+                progress(f"{name}: {rounds[-1]}")
+    finally:
+        generator.close()
+    write_json(options.build / "bench/tail.json", {"machine": machine(), "results": results})
+    print(table(results))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
