@@ -13,7 +13,7 @@ namespace replication {
 class LogDir;
 class Partition;
 
-/// What a reader of a partition needs from the disk. If that is nothing, as for recent records, it
+/// The uncached pages that a partition's reader needs. If there are none, as for recent records, it
 /// reads at once. Otherwise it lets the log directory's threads fill the page cache first, so that
 /// its shard does not wait. See docs/decisions/0056-readers-fill-the-page-cache-first.md.
 class DiskRead {

@@ -13,7 +13,7 @@ namespace storage {
 class ReadAhead {
   public:
     enum class Extent : uint8_t {
-        headers,  // what Log::read() looks at
+        headers,  // the pages that Log::read() inspects
         records,  // and the slices that it returns
     };
     explicit ReadAhead(Extent extent) : extent_(extent) {}

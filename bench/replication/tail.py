@@ -1,4 +1,4 @@
-"""Measures the tail latency of small keyed records on three nodes: synced, with write.caching, and in the bare pipeline.
+"""Measures the tail latency of small keyed records on three nodes: synced, cached, and in the bare pipeline.
 
     ./dev bench tail [--quick] [--only CASE]... [--rounds N] [--program FILE]
 
@@ -92,7 +92,8 @@ def table(results: dict[str, list[Figures]]) -> str:
         return spread(values) if values else ""
 
     return markdown_table(
-        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", *(f"{stage}: p99 below" for stage in STAGES)],
+        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms",
+         *(f"{stage}: p99 below" for stage in STAGES)],
         ([name, f"{CASES[name].rate:,}", f"{CASES[name].partitions:,}",
           *(cell(rounds, key) for key in ("p50_ms", "p99_ms", *STAGES))] for name, rounds in results.items()))
 
