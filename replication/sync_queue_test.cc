@@ -186,7 +186,6 @@ TEST_F(SyncQueueTest, GroupsSlowDownWhileTheJournalIsNearlyFull) {
     EXPECT_EQ(done, kGroups + 1);
 }
 
-/// Otherwise no sync would complete until all had, and the disk would appear stalled.
 TEST_F(SyncQueueTest, WriteBehindTakesOneThreadAndDelaysNoGroup) {
     groups->starts = groups->has_chunks = groups->nearly_full = true;
     for (int i = 0; i < 3; ++i) {
@@ -200,6 +199,7 @@ TEST_F(SyncQueueTest, WriteBehindTakesOneThreadAndDelaysNoGroup) {
     EXPECT_EQ(groups->write_behinds, 1);
 }
 
+/// Otherwise no sync would complete until all had, and the disk would appear stalled.
 TEST_F(SyncQueueTest, ASplitGroupCompletesPartByPart) {
     groups->max_group_size = 2;
     std::vector<int> completed;

@@ -30,7 +30,9 @@ struct PlannedRead {
                 if (const auto last = index.at_position(goal); last.ok())
                     add(last->position, scan_bytes, to);
         }
-        return goal - std::min(goal, segment_bytes);
+        if (goal > segment_bytes) return goal - segment_bytes;
+        // The batch may begin after its entry, so that the read just reaches the next segment.
+        return goal + scan_bytes > segment_bytes ? 1 : 0;
     }
 
     void add(uint64_t position, uint64_t size, ReadAhead& to) const {
