@@ -9,6 +9,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "io/shard.h"
+#include "io/turns.h"
 #include "replication/disk_read.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
@@ -191,8 +192,18 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
 
     void read() {
         left_ = 1;
-        for (size_t i = 0; i < items_.size(); ++i)
+        read_from(0);
+    }
+
+    /// Thousands of partitions take several turns.
+    void read_from(size_t first) {
+        constexpr size_t kItemsPerCheck = 64;
+        for (size_t i = first; i < items_.size(); ++i) {
+            if (i > first && i % kItemsPerCheck == 0 && io::is_turn_used_up())
+                return call_->local.shard.post(
+                    [self = shared_from_this(), i] { self->read_from(i); });
             if (items_[i].error == ErrorCode::none) read_one(i);
+        }
         done_one();
     }
 
