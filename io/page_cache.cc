@@ -17,11 +17,18 @@ namespace {
 constexpr uint64_t kSampleBytes = 128 << 10;
 constexpr uint64_t kSampledPageBytes = 4096;
 
-/// Reads a byte every kSampleBytes, and one of the last page. Returns 0, or the first errno.
+/// The last page often holds the next batch's header, for which it was read alone. So the page
+/// before it is sampled too.
+uint64_t next_sample(uint64_t at, uint64_t last) {
+    if (last - at <= kSampledPageBytes) return last;
+    return std::min(at + kSampleBytes, last - kSampledPageBytes);
+}
+
+/// Reads a byte every kSampleBytes, and of the last two pages. Returns 0, or the first errno.
 int read_samples(int descriptor, uint64_t position, uint64_t size, int flags) {
     if (size == 0) return 0;
     const uint64_t last = position + size - 1;
-    for (uint64_t at = position;; at = std::min(at + kSampleBytes, last)) {
+    for (uint64_t at = position;; at = next_sample(at, last)) {
         char byte = 0;
         const iovec to{&byte, 1};
         const ssize_t count = uninterrupted(
