@@ -1,32 +1,16 @@
 #include "transactions/coordinator_fixture.h"
 
-#include <spdlog/sinks/ostream_sink.h>
-#include <spdlog/spdlog.h>
-
-#include <sstream>
+#include "base/logged_text.h"
 
 namespace transactions {
 namespace {
 
+using base::LoggedText;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
 const std::set<Partition> one_partition{{"a", 0}};
-
-/// Captures the log during its lifetime.
-class LoggedText {
-  public:
-    LoggedText() { spdlog::default_logger()->sinks().push_back(sink_); }
-    ~LoggedText() { std::erase(spdlog::default_logger()->sinks(), sink_); }
-    LoggedText(const LoggedText&) = delete;
-    LoggedText& operator=(const LoggedText&) = delete;
-    std::string text() const { return text_.str(); }
-
-  private:
-    std::ostringstream text_;
-    const spdlog::sink_ptr sink_ = std::make_shared<spdlog::sinks::ostream_sink_st>(text_);
-};
 
 TEST_F(TransactionCoordinatorTest, AChangeIsAcknowledgedOnceItsRecordIsOnDisk) {
     const auto initialized = initialize();

@@ -69,6 +69,10 @@ class ReconnectingStream final : private DirectCall::Events {
     bool writable() { return open_ && call_ && call_->writable(); }
     /// Requires writable(). The message is lost if the stream has ended.
     void write(std::string message) { call_->write({base::slice_of(std::move(message))}); }
+    /// See DirectCall. A new attempt is not paused.
+    void set_paused(bool paused) {
+        if (call_) call_->set_paused(paused);
+    }
 
     enum class Retry {
         backoff,      // at once after the first failure, then with exponential backoff

@@ -1,14 +1,15 @@
 moldau_library(replication_streams
     SOURCES
         buffers.cc chunks.cc entrance.cc feed.cc feed_catch_up.cc follower_call.cc followers.cc leader_link.cc
-        leaders.cc quotas.cc streams.cc wire.cc
+        leaders.cc outage_log.cc quotas.cc relayed_message.cc streams.cc wire.cc
     DEPS
         base io proto proto_services records storage replica replication transport absl::flat_hash_map
         absl::flat_hash_set spdlog::spdlog)
 
 moldau_test(replication_streams_test
     SOURCES
-        feed_test.cc leader_link_test.cc parts_test.cc quotas_test.cc refusals_test.cc streams_test.cc wire_test.cc
+        feed_test.cc leader_link_test.cc parts_test.cc quotas_test.cc refusals_test.cc relay_test.cc streams_test.cc
+        wire_test.cc
     DEPS replication_streams store
     THREADS)
 

@@ -45,9 +45,10 @@ LeaderLink::LeaderLink(io::Shard& home, const Options& options, To to, Events ev
       alive_(std::make_shared<LeaderLink*>(this)),
       stream_(home, *this, stream_options(options, to)) {}
 
-void LeaderLink::attach(const base::TopicPartition& id, const replica::Attach& attach) {
+void LeaderLink::attach(const base::TopicPartition& id, const replica::Attach& attach,
+                        bool after_loss) {
     // A replica that starts to follow a new epoch knows that the leader is up: skip the backoff.
-    const bool new_epoch = !in_on_lost_ && outbox_.asks_in(id) != attach.epoch;
+    const bool new_epoch = !after_loss && outbox_.asks_in(id) != attach.epoch;
     attached_.erase(id);
     outbox_.put(id, attach);
     if (stream_.is_open()) schedule_write();
@@ -76,6 +77,21 @@ void LeaderLink::leave(const base::TopicPartition& id) {
 void LeaderLink::drop(const base::TopicPartition& id) {
     attached_.erase(id);
     outbox_.drop(id);
+}
+
+std::optional<uint32_t> LeaderLink::leader_shard_count() const {
+    if (!stream_.is_open()) return std::nullopt;
+    return leader_shard_count_;
+}
+
+void LeaderLink::begin_relay(size_t bytes) {
+    relayed_bytes_ += bytes;
+    stream_.set_paused(relayed_bytes_ > options_.max_relayed_bytes);
+}
+
+void LeaderLink::end_relay(size_t bytes) {
+    relayed_bytes_ -= bytes;
+    stream_.set_paused(relayed_bytes_ > options_.max_relayed_bytes);
 }
 
 void LeaderLink::set_address(const std::string& address) {
@@ -146,8 +162,7 @@ void LeaderLink::on_welcome(const Welcome& welcome) {
     if (stream_.is_open()) return;
     stream_.set_open();
     logged_unsupported_ = false;
-    if (!last_error_.empty())
-        spdlog::info("replication stream to leader {} restored", to_.leader.value);
+    leader_shard_count_ = welcome.shards;
     last_error_.clear();
     events_.on_welcome(welcome);
     write();
@@ -160,7 +175,7 @@ void LeaderLink::on_closed(const base::Status& status) {
                        : rejected(status) ? Retry::slowly
                                           : Retry::backoff;
     if (!status.ok() && std::exchange(last_error_, base::message(status)) != base::message(status))
-        spdlog::info("replication stream to leader {} failed: {}", to_.leader.value, last_error_);
+        events_.on_error(last_error_);
     stream_.reconnect_after(stream_.next_delay(retry));
     std::vector<base::TopicPartition> lost;
     lost.reserve(attached_.size());
@@ -169,9 +184,7 @@ void LeaderLink::on_closed(const base::Status& status) {
     attached_.clear();
     // Their unsent acknowledgements would open the next stream, on which they mean nothing.
     for (const auto& id : lost) outbox_.drop(id);
-    in_on_lost_ = true;
     events_.on_lost(lost);
-    in_on_lost_ = false;
 }
 
 }  // namespace replication::streams

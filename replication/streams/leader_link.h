@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,8 @@ class LeaderLink final : private transport::ReconnectingStream::Owner {
         /// The stream is open. Calls take_attaches() to move those that belong to another shard.
         base::Function<void(const Welcome&)> on_welcome;
         base::Function<void(const LeaderMessage&)> on_message;
+        /// The stream or an attempt failed, with another error than the previous one.
+        base::Function<void(const std::string&)> on_error;
         /// The stream broke. These partitions were attached on it, and must attach again.
         base::Function<void(const std::vector<base::TopicPartition>&)> on_lost;
     };
@@ -33,13 +36,20 @@ class LeaderLink final : private transport::ReconnectingStream::Owner {
     /// `options` outlives it.
     LeaderLink(io::Shard& home, const Options& options, To, Events);
 
-    void attach(const base::TopicPartition&, const replica::Attach&);
+    /// `after_loss`: it is the response to on_lost, and so waits for the backoff.
+    void attach(const base::TopicPartition&, const replica::Attach&, bool after_loss = false);
     /// Dropped unless the partition is attached on this stream.
     void acknowledge(const base::TopicPartition&, const replica::Acknowledgement&);
     /// Like drop(), but notifies the leader if the partition is attached on this stream.
     void leave(const base::TopicPartition&);
     void drop(const base::TopicPartition&);
     std::vector<Of<replica::Attach>> take_attaches() { return outbox_.take_attaches(); }
+    /// As the leader announced it, while the stream is open.
+    std::optional<uint32_t> leader_shard_count() const;
+
+    /// Counts received bytes that wait for other shards. Too many pause the stream.
+    void begin_relay(size_t bytes);
+    void end_relay(size_t bytes);
 
     /// HOST:PORT; empty if unknown. A change ends the stream to the old address.
     void set_address(const std::string&);
@@ -66,8 +76,9 @@ class LeaderLink final : private transport::ReconnectingStream::Owner {
     absl::flat_hash_map<base::TopicPartition, replica::Attach> attached_;  // on this stream
     bool write_scheduled_ = false;
     bool leader_seen_ = false;  // known to be up since the current attempt began
-    bool in_on_lost_ = false;
-    std::string last_error_;           // so that a repeated error is logged once
+    uint32_t leader_shard_count_ = 0;
+    size_t relayed_bytes_ = 0;
+    std::string last_error_;
     bool logged_unsupported_ = false;  // on this stream
     std::shared_ptr<LeaderLink*> alive_;
     transport::ReconnectingStream stream_;

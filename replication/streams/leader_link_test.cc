@@ -91,6 +91,7 @@ TEST(LeaderLinkTest, WhatIsSaidWhileAStreamEndsIsLostWithIt) {
             home, options, LeaderLink::To{{1}, 3},
             LeaderLink::Events{.on_welcome = [](const Welcome&) {},
                                .on_message = [](const LeaderMessage&) {},
+                               .on_error = [](const std::string&) {},
                                .on_lost =
                                    [&](const auto& those) {
                                        lost.insert(lost.end(), those.begin(), those.end());

@@ -16,6 +16,8 @@ struct Options {
     std::string cluster_id;
     base::BrokerId self{-1};
     FeedOptions feed;
+    /// A stream pauses while more than this waits for the shards that it relays to.
+    size_t max_relayed_bytes = 4 << 20;
 
     std::chrono::milliseconds handshake_timeout{3000};
     /// A connection that is silent for so long is probed, and given up when the probe is.

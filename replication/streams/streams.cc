@@ -21,10 +21,10 @@ using base::TopicPartition;
 class Streams::Local final : public Exchange {
   public:
     Local(io::Shards& shards, io::Shard& shard, Partitions& partitions, streams::Quotas& quotas,
-          const streams::Options& options)
+          std::shared_ptr<streams::Leaders::Shared> all_leaders, const streams::Options& options)
         : home(shard),
           followers(shards, shard, partitions, quotas, options),
-          leaders(shards, shard, partitions, options) {}
+          leaders(std::move(all_leaders), shard, partitions, options) {}
 
     void opened(const TopicPartition& id) override { followers.opened(id); }
     void closed(const TopicPartition& id) override {
@@ -67,9 +67,11 @@ void Streams::start(io::Shards& shards, Partitions& partitions, streams::Options
     shards_ = &shards;
     options_ = std::move(options);
     std::vector<streams::Followers*> followers;
+    const auto leaders = std::make_shared<streams::Leaders::Shared>();
     for (size_t i = 0; i < shards.count(); ++i) {
         locals_.push_back(
-            std::make_unique<Local>(shards, shards.at(i), partitions, *quotas_, options_));
+            std::make_unique<Local>(shards, shards.at(i), partitions, *quotas_, leaders, options_));
+        leaders->by_shard.push_back(&locals_.back()->leaders);
         followers.push_back(&locals_.back()->followers);
     }
     entrance_->lead_to(shards, std::move(followers));

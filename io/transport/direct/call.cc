@@ -65,6 +65,11 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
         flush();
     }
 
+    void set_paused(bool paused) {
+        paused_ = paused;
+        if (!paused && std::exchange(read_deferred_, false)) read();
+    }
+
     void finish(const base::Status& status) {
         if (state_ == State::connecting) return close(status);
         if (state_ != State::open) return;
@@ -123,7 +128,8 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
     }
 
     void read() {
-        if (state_ == State::closed) return;
+        read_deferred_ = paused_;
+        if (state_ == State::closed || read_deferred_) return;
         stream_->read_some(session_->input(),
                            [self = shared_from_this()](const base::Result<size_t>& bytes) {
                                if (self->state_ != State::closed) self->on_read(bytes);
@@ -190,6 +196,7 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
     void keep_alive() {
         if (awaits_pong_) return close(base::unavailable("no response to a keepalive ping"));
         const base::InstantMs now = shard_.now();
+        if (read_deferred_) last_read_ms_ = now;
         const int64_t time_ms = options_.keepalive_time.count();
         awaits_pong_ = now - last_read_ms_ >= time_ms;
         if (awaits_pong_ || now - last_write_ms_ >= time_ms) {
@@ -232,6 +239,8 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
     io::Stream* handshaking_ = nullptr;  // owned by the TLS handshake
     std::unique_ptr<io::Stream> stream_;
     std::unique_ptr<io::Timer> timer_;  // the deadline of the current state, or the keepalive
+    bool paused_ = false;
+    bool read_deferred_ = false;  // until the pause ends
     bool writing_ = false;
     bool wants_writable_ = false;
     base::InstantMs last_read_ms_ = 0;
@@ -255,6 +264,7 @@ DirectCall::~DirectCall() { connection_->abandon(); }
 
 bool DirectCall::writable() { return connection_->writable(); }
 void DirectCall::write(std::vector<base::Slice> pieces) { connection_->write(std::move(pieces)); }
+void DirectCall::set_paused(bool paused) { connection_->set_paused(paused); }
 void DirectCall::finish(const base::Status& status) { connection_->finish(status); }
 void DirectCall::cancel(const base::Status& reason) { connection_->close(reason); }
 

@@ -67,6 +67,9 @@ class DirectCall {
     bool writable();
     /// Requires writable(). The message is the concatenation of the pieces.
     void write(std::vector<base::Slice> pieces);
+    /// While paused, the socket is not read, and the peer's silence does not end the call. Messages
+    /// of a read that has begun are still delivered.
+    void set_paused(bool);
     /// On a server: sends the status after the message in progress. Only on_closed() follows, at
     /// the latest after half a second.
     void finish(const base::Status&);

@@ -243,6 +243,27 @@ TEST_F(DirectCallTest, ASilentPeerIsDisconnected) {
     io::run_on(shard, [&] { accepted.reset(); });
 }
 
+TEST_F(DirectCallTest, APausedCallReadsNothingAndStaysOpen) {
+    serve();
+    auto quick = follow;
+    quick.keepalive_time = 10ms;
+    quick.keepalive_timeout = 500ms;
+    std::unique_ptr<io::Timer> resume;
+    when_idle = [&] {
+        if (resume != nullptr) return client->cancel(base::ok());
+        client->set_paused(true);
+        script = {"late"};
+        on_writable();
+        resume = shard.after(2 * quick.keepalive_timeout, [&] {
+            EXPECT_THAT(received, ElementsAre("direct hi"));
+            client->set_paused(false);
+        });
+    };
+    EXPECT_EQ(call({.shard = 1}, quick), base::ok());
+    EXPECT_THAT(received, ElementsAre("direct hi", "late"));
+    io::run_on(shard, [&] { resume.reset(); });
+}
+
 TEST_F(DirectCallTest, BothSidesTimeOutWritesThatAreNotAcknowledged) {
     serve();
     std::vector<unsigned> timeouts_ms;
