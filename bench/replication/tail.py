@@ -1,4 +1,4 @@
-"""Measures the tail latency of small keyed records on three nodes: synced, cached, and in the bare pipeline.
+"""Measures the tail latency of small keyed records on three nodes: synced, cached, and beside other work.
 
     ./dev bench tail [--quick] [--only CASE]... [--rounds N] [--program FILE]
 
@@ -8,8 +8,10 @@ goes to standard output, and the figures to BUILD/bench/tail.json.
 
 import argparse
 import collections
+import contextlib
 import json
 import math
+import os
 import pathlib
 import subprocess
 import sys
@@ -19,6 +21,7 @@ from typing import NamedTuple
 from bench.common import arguments
 from bench.common.report import markdown_table, spread
 from bench.common.results import machine, progress, write_json
+from bench.replication.moving_replicas import MovingReplicas
 from bench.suite.cluster import PARTITIONS, Cluster
 from bench.suite.generators import Figures, JavaGenerator, Step
 from tests.harness.nodes import ALL, Moldau
@@ -27,7 +30,7 @@ from tests.programs import java
 from tests.support.web import Metrics
 
 PORT = 22590
-SECONDS, QUICK_SECONDS, WARM_UP_SECONDS, CLIENT_WARM_UP_SECONDS = 20, 3, 3, 15
+SECONDS, QUICK_SECONDS, WARM_UP_SECONDS, CLIENT_WARM_UP_SECONDS = 20, 3, 3, 30
 STAGES = ("queue", "append", "sync", "followers", "response")
 BARE = "bare"
 
@@ -38,9 +41,11 @@ class Case(NamedTuple):
     rate: int
     partitions: int = PARTITIONS
     settings: str = ""
+    moves_replicas: bool = False
 
 
 CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=true\n"), BARE: Case(20_000, 1),
+         "moves": Case(20_000, moves_replicas=True),
          "few-partitions": Case(5000), "many-partitions": Case(5000, 1000)}
 
 
@@ -61,6 +66,7 @@ def stage_p99_ms(buckets: Buckets) -> Figures:
 
 
 def measure_bare(case: Case, options: argparse.Namespace) -> Figures:
+    os.sync()  # or its syncs wait while the previous cluster's files are freed
     command = [options.build / "moldau_small_pipeline", options.build / "bench", options.seconds, "sync", case.rate]
     return dict(json.loads(subprocess.check_output(list(map(str, command)))))
 
@@ -72,11 +78,13 @@ def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -
         cluster.start(case.settings)
         if case.partitions != PARTITIONS:
             cluster.create_topics(case.partitions)
+        moves = MovingReplicas(nodes, options.build / "moldau_load") if case.moves_replicas else None
         is_new_client = generator.process is None and not options.quick
         generator.events(case.rate, Step(cluster, CLIENT_WARM_UP_SECONDS if is_new_client else WARM_UP_SECONDS, None))
         before = stage_buckets()
-        figures = generator.events(case.rate, Step(cluster, options.seconds, None))
-        return figures | stage_p99_ms(stage_buckets() - before)
+        with moves.running() if moves else contextlib.nullcontext({}) as moved:
+            figures = generator.events(case.rate, Step(cluster, options.seconds, None))
+        return figures | moved | stage_p99_ms(stage_buckets() - before)
 
 
 class MonitoredNodes(Moldau):
@@ -92,10 +100,10 @@ def table(results: dict[str, list[Figures]]) -> str:
         return spread(values) if values else ""
 
     return markdown_table(
-        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms",
+        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", "Moved, MB/s",
          *(f"{stage}: p99 below" for stage in STAGES)],
         ([name, f"{CASES[name].rate:,}", f"{CASES[name].partitions:,}",
-          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", *STAGES))] for name, rounds in results.items()))
+          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", "moved_mb_per_s", *STAGES))] for name, rounds in results.items()))
 
 
 def main() -> int:
