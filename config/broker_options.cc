@@ -87,6 +87,13 @@ std::vector<Option> identity() {
             "one fdatasync per partition. filesystem: one syncfs for all waiting partitions.")
             .one_of({"partition", "filesystem", "journal"})
             .own(),
+        int64("background.io.min.bytes.per.second", int64_t{8} << 20,
+              "Bytes per second that a broker's background work may always use in total: sending "
+              "to replicas that catch up or move, moves between log directories, compaction and "
+              "the scrub. It uses more as long as produces don't become slower.")
+            .between(int64_t{1} << 20, int64_t{1} << 40)
+            .in(cluster)
+            .own(),
         int64("log.scrub.bytes.per.second", 10 << 20,
               "Bytes per second at which a broker reads its closed segments to verify their "
               "checksums. 0: never; then only corruption that a read finds is repaired.")

@@ -26,6 +26,8 @@ constexpr uint64_t cleaner_chunk_bytes = 1 << 20;
 constexpr uint64_t slice_bytes = 64 << 10;
 constexpr base::InstantMs cleaner_retry_ms = 60'000;
 constexpr milliseconds min_cleaner_backoff{100};
+/// A cleaner that is behind for longer stops yielding to produces, which would fill the disk.
+constexpr base::InstantMs max_cleaner_yield_ms = 600'000;
 /// A copy is written beside its sources. Produces leave more than this free, so small segments can
 /// still be compacted on a full disk. But the store fails permanently if it runs out of space.
 constexpr uint64_t min_free_bytes = 32 << 20;
@@ -166,6 +168,8 @@ void Cleaning::on_scan_result(const ScanResult& found) {
     uncleanable_ = scan_.damaged + static_cast<size_t>(failed);
     dirty_percent_ = std::lround(scan_.max_ratio * 100);
     last_run_ = home_.now();
+    if (!scan_.best) behind_since_.reset();
+    else if (!behind_since_) behind_since_ = home_.now();
     if (!scan_.best || stopped_ || !options_.on)
         return schedule_scan(std::max(options_.backoff, min_cleaner_backoff));
     partitions_.home(*scan_.best)
@@ -275,10 +279,13 @@ void Cleaning::abandon(const std::shared_ptr<Job>& job, const base::Status& reas
 void Cleaning::throttle(const std::shared_ptr<Job>& job) {
     if (stopped_) return;
     const uint64_t bytes = job->pass.bytes();
-    const auto spent = static_cast<double>(bytes - std::exchange(job->paced, bytes));
-    const auto allowed = std::min(spent * 1000 / std::max(job->options.bytes_per_s, 1.0), 1e9);
-    job->due += static_cast<base::InstantMs>(allowed);
+    const uint64_t spent = bytes - std::exchange(job->paced, bytes);
+    const double allowed_ms =
+        static_cast<double>(spent) * 1000 / std::max(job->options.bytes_per_s, 1.0);
+    job->due += static_cast<base::InstantMs>(std::min(allowed_ms, 1e9));
     const auto now = home_.now();
+    if (now - behind_since_.value_or(now) < max_cleaner_yield_ms)
+        job->due = std::max(job->due, partitions_.background().spend(spent, now));
     if (job->due <= now) {
         job->due = now;
         return step(job);

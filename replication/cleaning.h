@@ -76,6 +76,7 @@ class Cleaning {
     CleaningOptions options_;
     bool busy_ = false;
     bool stopped_ = false;
+    std::optional<base::InstantMs> behind_since_;  // every scan since then found a log due
     std::unique_ptr<io::Timer> timer_;
     size_t pending_shards_ = 0;  // shards that have not reported yet
     ScanResult scan_;

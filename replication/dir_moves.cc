@@ -17,6 +17,8 @@ namespace {
 
 constexpr int64_t min_move_step_bytes = 4 << 10;
 constexpr int64_t max_move_step_bytes = 16 << 20;
+/// While there are produces, whose syncs wait behind a step.
+constexpr uint64_t yielding_step_bytes = 1 << 20;
 /// A waiting move checks this often whether it was cancelled, or its rate has changed.
 constexpr int64_t move_poll_ms = 100;
 
@@ -179,8 +181,11 @@ void DirMoves::step(const JobPtr& job) {
     throttle_.set_rate(is_pinned(job->id) ? bytes_per_s_ : balancer_bytes_per_s_, shard.now());
     if (const auto wait_ms = throttle_.wait_ms(shard.now()); wait_ms > 0)
         return step_later(job, std::min(wait_ms, move_poll_ms));
-    const uint64_t max_bytes = std::min<uint64_t>(
-        move_step_bytes(throttle_.rate()) + job->growth_bytes, max_move_step_bytes);
+    uint64_t step_bytes = move_step_bytes(throttle_.rate());
+    if (partitions_.background().bytes_per_s())
+        step_bytes = std::min(step_bytes, yielding_step_bytes);
+    const uint64_t max_bytes =
+        std::min<uint64_t>(step_bytes + job->growth_bytes, max_move_step_bytes);
     shards_.block([this, job, &shard, max_bytes] {
         shard.post([this, job, bytes = copy(*job, max_bytes)] { on_copied(job, bytes); });
     });
@@ -210,8 +215,10 @@ void DirMoves::on_copied(const JobPtr& job, const base::Result<uint64_t>& bytes)
     if (!bytes.ok()) return fail(job, bytes.status());
     const uint64_t unthrottled = std::min(*bytes, job->growth_bytes);
     job->growth_bytes -= unthrottled;
-    throttle_.spend(static_cast<int64_t>(*bytes - unthrottled), partition->shard().now());
-    if (!job->future->caught_up()) return step(job);
+    const auto now = partition->shard().now();
+    throttle_.spend(static_cast<int64_t>(*bytes - unthrottled), now);
+    const auto pause_ms = partitions_.background().spend(*bytes - unthrottled, now) - now;
+    if (!job->future->caught_up()) return pause_ms > 0 ? step_later(job, pause_ms) : step(job);
     partition->after_sync([this, job] { try_switch(job); });
 }
 

@@ -17,6 +17,7 @@
 #include "io/disk.h"
 #include "io/shard.h"
 #include "kafka/errors.h"
+#include "replication/background_throttle.h"
 #include "replication/cleaning_options.h"
 #include "replication/donors.h"
 #include "replication/move_options.h"
@@ -93,6 +94,8 @@ class Partitions {
         return shared_[log_dir]->sync_times(shard);
     }
     LogDir& log_dir(size_t index) { return *shared_[index]; }
+    /// For catch-up, moves between log directories, compaction and the scrub.
+    BackgroundThrottle& background() { return background_; }
     base::BrokerId self() const { return self_; }
     io::Shard& home(const base::TopicPartition&) const;
     /// Of a broker with so many shards.
@@ -315,6 +318,7 @@ class Partitions {
     std::atomic<size_t> opened_ = 0;
     std::atomic<int64_t> broker_epoch_ = -1;
     Alone alone_;
+    BackgroundThrottle background_{shards_.count()};
     const std::vector<std::string> log_dirs_;
     /// Of log_dirs_, in the same order, as are the others. Outlives the partitions.
     std::vector<Syncs> syncs_;

@@ -108,6 +108,7 @@ void Partitions::schedule_retention(size_t shard, milliseconds after, millisecon
 void Partitions::schedule_tick(size_t shard) {
     locals_[shard]->tick = shards_.at(shard).after(tick_interval, [this, shard] {
         locals_[shard]->each([](Partition& p) { p.tick(); });
+        background_.tick(shards_.at(shard));
         schedule_tick(shard);
     });
 }

@@ -151,7 +151,8 @@ void Scrub::read_on(const std::shared_ptr<Reading>& reading, const base::Result<
     const uint64_t bytes = passed - std::exchange(reading->passed, passed);
     const auto due = reading->began + static_cast<base::InstantMs>(bytes * 1000) /
                                           std::max<int64_t>(options_.bytes_per_s, 1);
-    const auto pause = milliseconds(std::max<base::InstantMs>(due - home_.now(), 0));
+    const auto now = home_.now();
+    const milliseconds pause(std::max(due, partitions_.background().spend(bytes, now)) - now);
     pass_timer_ = home_.after(pause, [this, over, reading] {
         if (over) pass_on();
         else read(reading);

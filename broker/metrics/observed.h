@@ -62,6 +62,7 @@ struct Observed {
     size_t failed_dirs = 0;
     std::vector<kafka::Degradation> degradations;
     replication::CleaningStats cleaning;
+    std::optional<int64_t> background_bytes_per_s;
     replication::set_aside::Stats set_aside;
     std::map<std::string, base::Histogram> failovers_ms;  // by reason
     std::vector<base::Histogram> recent_requests_us;      // by row of kafka::apis

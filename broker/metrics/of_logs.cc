@@ -83,6 +83,15 @@ Section of_logs() {
              [](const Scrape& s, Samples& to) {
                  to.add(static_cast<double>(s.cleaning.since_last_run) / 1000);
              }},
+            {"moldau_background_io_limit_bytes_per_second",
+             Kind::gauge,
+             "bytes per second",
+             {},
+             "The rate that catch-up, moves, compaction and the scrub share on this broker. Absent "
+             "while there is no limit, because nothing is produced to it.",
+             [](const Scrape& s, Samples& to) {
+                 if (s.background_bytes_per_s) to.add(*s.background_bytes_per_s);
+             }},
             {"moldau_set_aside_bytes",
              Kind::gauge,
              "bytes",

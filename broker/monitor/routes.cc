@@ -187,6 +187,7 @@ metrics::Observed Monitor::Core::observed(const Metrics::Answers& answers) {
         add("responses", services_->memory.responses);
         out.failed_dirs = failed_dirs(services_->partitions);
         out.cleaning = services_->partitions.cleaning();
+        out.background_bytes_per_s = services_->partitions.background().bytes_per_s();
         out.set_aside = services_->partitions.set_aside_stats();
     }
     history_.take(sources_, answers, out);

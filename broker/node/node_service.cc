@@ -9,6 +9,7 @@
 #include "broker/replicas/cleaning.h"
 #include "broker/replicas/move_options.h"
 #include "broker/replicas/set_aside.h"
+#include "config/view.h"
 #include "io/run_on.h"
 #include "spdlog/spdlog.h"
 
@@ -145,6 +146,9 @@ base::Status Node::Parts::join() {
         partitions->limit_set_aside(set_aside_options(image, settings.id, settings.static_configs));
         producer_ids->follow_range(image->next_producer_id());
         partitions->set_move_options(move_options(*image, settings));
+        partitions->background().set_min_bytes_per_s(
+            config::ConfigView(*image, settings.id, settings.static_configs)
+                .broker_int("background.io.min.bytes.per.second"));
         share_drain_gate->submit(image, delta);
         if (throttled.take(*image, *delta) && replicates_) streams.set_throttles(throttled.now());
         partitions->clean(cleaning_options(*image, settings.id, settings.static_configs));

@@ -330,6 +330,9 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         local_.counters.produced(id_.topic, messages, done.duplicate ? 0 : batch_.size());
         times_.returned = Clock::now();
         local_.counters.produce_stages.add(times_);
+        services_.partitions.background().record_produce(
+            local_.shard,
+            std::chrono::duration_cast<std::chrono::microseconds>(times_.returned - times_.began));
     }
 
     void reject(const kafka::BatchRefused& refused) {

@@ -210,13 +210,15 @@ base::Result<std::optional<Chunk>> Feed::next_chunk(Entry& entry, const Partitio
 
 base::Status Feed::measure(Entry& entry, const Partition& here) {
     const auto message_bytes = static_cast<uint32_t>(options_.message_bytes);
+    const uint32_t near_bytes =
+        yields(here) ? std::min(message_bytes, options_.near_bytes) : options_.near_bytes;
     if (DiskRead(here, entry.next, message_bytes, DiskRead::Extent::records).is_needed() ||
-        DiskRead(here, entry.next, options_.near_bytes, DiskRead::Extent::headers).is_needed()) {
+        DiskRead(here, entry.next, near_bytes, DiskRead::Extent::headers).is_needed()) {
         entry.distance = Entry::far;
         return base::ok();
     }
     const auto& log = here.log();
-    ASSIGN_OR_RETURN(const auto all, log.read(entry.next, log.end(), options_.near_bytes, true));
+    ASSIGN_OR_RETURN(const auto all, log.read(entry.next, log.end(), near_bytes, true));
     entry.distance = all.next >= log.end() ? Entry::near : Entry::far;
     return base::ok();
 }
@@ -236,8 +238,7 @@ base::Result<std::optional<Chunk>> Feed::read_tail(Entry& entry, const Partition
     if (read.bytes == 0) return base::data_loss("no batch at offset " + std::to_string(entry.next));
     ASSIGN_OR_RETURN(auto bytes, load(read));
     // A follower that catches up gets records that may have been on disk for long.
-    const auto& isr = here.replica().row().isr;
-    if (std::ranges::find(isr, to_) == isr.end()) RETURN_IF_ERROR(verify(bytes.bytes()));
+    if (!is_in_sync(here)) RETURN_IF_ERROR(verify(bytes.bytes()));
     Chunk chunk{entry.epoch, entry.next, read.next, std::move(bytes)};
     if (others_want(entry, chunk)) chunks.keep(entry.id, chunk);
     else chunks.drop(entry.id);

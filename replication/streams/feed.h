@@ -91,6 +91,7 @@ class Feed {
         base::Offset told_compacted = replica::kNotTold;  // by all replicas
         base::Offset told_purged = 0;
         enum { unknown, near, far } distance = unknown;
+        std::optional<uint64_t> log_bytes;  // at its last read that yielded
         bool queued = false;
         bool catching_up = false;     // the pool has to read for it, and has not yet
         bool waits = false;           // for its turn there
@@ -111,7 +112,10 @@ class Feed {
     void queue(Entry&);
     void forget(const base::TopicPartition&);
     Partition* member(const Entry&) const;
+    bool is_in_sync(const Partition&) const;
     bool throttled(const Entry&, const Partition&) const;
+    /// Whether catching up counts as background work.
+    bool yields(const Partition&) const;
     void add(Entry&, size_t most_bytes, Message&);
     base::Result<std::optional<Chunk>> next_chunk(Entry&, const Partition&, size_t most_bytes);
     base::Result<std::optional<Chunk>> read_tail(Entry&, const Partition&, size_t most_bytes);
@@ -130,6 +134,8 @@ class Feed {
     void end_fetch();
     void fetch_soon();
     void fetch_next();
+    void retry_held_back(base::InstantMs now);
+    void spend_background(Entry&, const Partition&, uint64_t bytes);
     bool start_loading_headers(Entry&, const Partition&, uint32_t max_bytes);
     bool start_fetch(Entry&, const Partition&);
     void fetched(const base::TopicPartition&, uint64_t session, base::Result<Chunk>);
@@ -146,6 +152,9 @@ class Feed {
     bool has_sent_ = false;                    // since that timer was set
     std::deque<base::TopicPartition> behind_;  // wait for the pool
     bool fetching_ = false;                    // one at a time, until what was read is taken
+    bool fetch_posted_ = false;
+    base::InstantMs yield_until_ = 0;
+    uint64_t growth_bytes_ = 0;  // appended to the logs that catch up, and not yet sent
     std::unique_ptr<io::Timer> quota_timer_;
     absl::flat_hash_map<base::TopicPartition, replica::Offer> failed_;  // see retry_failed()
     std::unique_ptr<io::Timer> retry_timer_;

@@ -1,11 +1,19 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/contains.h"
 #include "replication/disk_read.h"
 #include "replication/streams/feed.h"
 
 // Reads for followers that are far behind.
 namespace replication::streams {
+
+namespace {
+
+/// Produces wait behind a chunk on the stream, and behind its sync on the follower's disk.
+constexpr int64_t kYieldingChunkBytes = 256 << 10;
+
+}  // namespace
 
 void Feed::catch_up(Entry& entry) {
     entry.catching_up = true;
@@ -27,9 +35,12 @@ void Feed::end_fetch() {
 
 /// Not at once, as whoever calls may be at work with an entry.
 void Feed::fetch_soon() {
-    if (fetching_ || behind_.empty()) return;
+    if (fetching_ || behind_.empty() || std::exchange(fetch_posted_, true)) return;
     world_.home.post([alive = std::weak_ptr(alive_)] {
-        if (const auto feed = alive.lock()) (*feed)->fetch_next();
+        const auto feed = alive.lock();
+        if (feed == nullptr) return;
+        (*feed)->fetch_posted_ = false;
+        (*feed)->fetch_next();
     });
 }
 
@@ -38,11 +49,19 @@ void Feed::quotas_changed() {
     fetch_next();
 }
 
+bool Feed::is_in_sync(const Partition& here) const {
+    return base::contains(here.replica().row().isr, to_);
+}
+
 /// Who is in sync is never held back.
 bool Feed::throttled(const Entry& entry, const Partition& here) const {
-    if (!world_.quotas.hold(entry.id, to_)) return false;
-    const auto& isr = here.replica().row().isr;
-    return std::ranges::find(isr, to_) == isr.end();
+    return world_.quotas.hold(entry.id, to_) && !is_in_sync(here);
+}
+
+/// Below min.insync.replicas it is the produces that wait for the catch-up.
+bool Feed::yields(const Partition& here) const {
+    return !is_in_sync(here) && here.replica().enough_in_sync() &&
+           world_.partitions.background().bytes_per_s().has_value();
 }
 
 /// The first that may be read for.
@@ -59,18 +78,36 @@ void Feed::fetch_next() {
             drop(id);
             continue;
         }
-        if (throttled(*found->second, *here) && world_.quotas.wait_ms(id, to_, now) > 0) {
+        if ((now < yield_until_ && yields(*here)) ||
+            (throttled(*found->second, *here) && world_.quotas.wait_ms(id, to_, now) > 0)) {
             behind_.push_back(id);
             continue;
         }
         if (start_fetch(*found->second, *here)) return;
     }
-    // Other shards spend, too, and who joins the ISR meanwhile need not wait any longer.
-    if (!behind_.empty() && quota_timer_ == nullptr)
-        quota_timer_ = world_.home.after(options_.quota_pause, [this] {
-            quota_timer_.reset();
-            fetch_next();
-        });
+    if (!behind_.empty()) retry_held_back(now);
+}
+
+/// Polls, as other shards spend too, and a follower that joins the ISR need not wait any longer.
+void Feed::retry_held_back(base::InstantMs now) {
+    auto pause = options_.quota_pause;
+    if (now < yield_until_) pause = std::min(pause, std::chrono::milliseconds(yield_until_ - now));
+    quota_timer_ = world_.home.after(pause, [this] {
+        quota_timer_.reset();
+        fetch_next();
+    });
+}
+
+/// What producers add meanwhile is free, so that a follower gains on any rate of theirs.
+void Feed::spend_background(Entry& entry, const Partition& here, uint64_t bytes) {
+    const uint64_t size = here.log().size_bytes();
+    const uint64_t before = std::exchange(entry.log_bytes, size).value_or(size);
+    growth_bytes_ =
+        std::min<uint64_t>(growth_bytes_ + size - std::min(size, before), options_.near_bytes);
+    const uint64_t free = std::min(bytes, growth_bytes_);
+    growth_bytes_ -= free;
+    if (bytes > free)
+        yield_until_ = world_.partitions.background().spend(bytes - free, world_.home.now());
 }
 
 /// The entry keeps its turn.
@@ -94,6 +131,8 @@ bool Feed::start_fetch(Entry& entry, const Partition& here) {
     // A second's worth at most, or a small partition would pass any throttle in one message.
     auto max_bytes = static_cast<int64_t>(options_.message_bytes);
     if (is_throttled) max_bytes = std::min(max_bytes, world_.quotas.rate(entry.id, to_));
+    const bool is_yielding = yields(here);
+    if (is_yielding) max_bytes = std::min(max_bytes, kYieldingChunkBytes);
     if (start_loading_headers(entry, here, static_cast<uint32_t>(max_bytes))) return true;
     auto read = log.read(from, log.end(), static_cast<uint32_t>(max_bytes), true);
     if (!read.ok()) {
@@ -101,6 +140,7 @@ bool Feed::start_fetch(Entry& entry, const Partition& here) {
         return false;
     }
     if (is_throttled) world_.quotas.spend(entry.id, to_, read->bytes, world_.home.now());
+    if (is_yielding) spend_background(entry, here, read->bytes);
     entry.waits = false;
     fetching_ = true;
     world_.shards.block([&home = world_.home, alive = std::weak_ptr(alive_), id = entry.id,

@@ -191,6 +191,55 @@ TEST_F(FeedTest, AHighWatermarkIsSentAloneOnlyWhenRecordsPause) {
     EXPECT_TRUE(a.take().empty()) << "once";
 }
 
+/// The broker serves produces, and its log is a second's worth of the background rate.
+class YieldingFeedTest : public FeedTest {
+  protected:
+    static constexpr size_t kBatchBytes = 250'000;
+
+    YieldingFeedTest() {
+        for (int i = 0; i < 32; ++i) append(kBatchBytes);
+        partitions.background().record_produce(shards.at(0), 5ms);
+        partitions.background().tick(shards.at(0));
+    }
+    /// Returns the time that it takes, while `every_10_ms` runs.
+    std::chrono::milliseconds catch_up(
+        FedFollower& follower, const std::function<void()>& every_10_ms = [] {}) {
+        attach(follower);
+        for (auto elapsed = 0ms; elapsed < 2s; elapsed += 10ms) {
+            for (int turn = 0; turn < 50; ++turn) {
+                shards.settle();
+                follower.take();
+            }
+            if (follower.held.size() == partition().log().size_bytes()) return elapsed;
+            every_10_ms();
+            pass(10ms);
+        }
+        return std::chrono::milliseconds::max();
+    }
+};
+
+TEST_F(YieldingFeedTest, CatchUpKeepsToTheBackgroundRate) {
+    const auto elapsed = catch_up(b);
+    EXPECT_GE(elapsed, 700ms);
+    EXPECT_LE(elapsed, 1000ms);
+}
+
+TEST_F(YieldingFeedTest, CatchUpGainsOnAProducerAboveThatRate) {
+    EXPECT_LE(catch_up(b, [&] { append(kBatchBytes / 2); }), 1200ms);
+}
+
+TEST_F(YieldingFeedTest, AFollowerInSyncDoesNotYield) {
+    for (int i = 0; i < 4; ++i) append(kBatchBytes);  // beyond near_bytes
+    EXPECT_EQ(catch_up(a), 0ms);
+}
+
+TEST_F(YieldingFeedTest, NoFollowerYieldsBelowMinInSyncReplicas) {
+    auto assignment = led_by(1, 1);
+    assignment.min_isr = 3;
+    partitions.assign(id, assignment);
+    EXPECT_EQ(catch_up(b), 0ms);
+}
+
 TEST_F(FeedTest, AHighWatermarkGoesWithTheRecordsOfAnotherPartition) {
     const auto first = std::exchange(id, TestBroker::partition(1));
     open();

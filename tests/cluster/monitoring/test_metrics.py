@@ -14,6 +14,7 @@ from tests.support.web import Metrics, ready
 
 MESSAGES = 100
 COMMITTED = 60
+BACKGROUND_LIMIT = "moldau_background_io_limit_bytes_per_second"
 
 
 @pytest.fixture(scope="module")
@@ -125,9 +126,25 @@ def test_all_that_is_documented_is_told(three):
     missing = [name for name, kind in documented
                if (name + "_count" if kind == "histogram" else name) not in told
                and name != "moldau_share_lag"  # needs a share group: test_share_fetch.py
+               and name != BACKGROUND_LIMIT  # needs a recent produce: see below
                and not name.startswith("moldau_link_")  # these need a link: test_copying.py
                and not name.startswith("moldau_certificate_")]  # these need TLS: test_certificates.py
     assert not missing
+
+
+def test_background_work_is_limited_only_during_produces(three):
+    def limits():
+        return {m(BACKGROUND_LIMIT) for m in everywhere(three)}
+
+    def is_limited():
+        producer.send("orders", b"x").get(timeout=30)
+        return limits() == {None, 64 << 20}
+
+    three("broker", "alter", "--all", "--set", "background.io.min.bytes.per.second=64MiB")
+    producer = kafka.KafkaProducer(bootstrap_servers=three.address(), acks="all")
+    wait_until(is_limited, "only the leader limits its background work")
+    producer.close()
+    wait_until(lambda: limits() == {None}, "no broker limits its background work")
 
 
 def test_prometheus_has_nothing_to_complain_of(three):

@@ -1,0 +1,76 @@
+#include "replication/background_rate.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace replication {
+
+namespace {
+
+constexpr size_t kMinBaselineSamples = 4;
+constexpr size_t kMaxBaselineSamples = 16;
+/// A shorter latency is never worth delaying a recovery for.
+constexpr int64_t kToleratedUs = 10'000;
+constexpr double kQuickGrowth = 1.25;
+/// Slow, because every probe of the limit costs produces a stall.
+constexpr double kSlowGrowth = 1.02;
+
+}  // namespace
+
+void BackgroundRate::set_min_bytes_per_s(int64_t bytes_per_s) {
+    const auto min_rate = static_cast<double>(bytes_per_s);
+    if (min_rate != min_rate_) rate_ = min_rate_ = min_rate;
+}
+
+std::optional<int64_t> BackgroundRate::bytes_per_s() const {
+    if (idle_ms_ >= kIdleAfterMs) return std::nullopt;
+    return static_cast<int64_t>(rate_);
+}
+
+void BackgroundRate::update(const Interval& interval) {
+    if (!interval.produce_p99_us) {
+        idle_ms_ += interval.duration_ms;
+        return;
+    }
+    const bool was_limited = bytes_per_s().has_value();
+    idle_ms_ = 0;
+    const double used = static_cast<double>(interval.background_bytes) * 1000 /
+                        static_cast<double>(std::max<int64_t>(interval.duration_ms, 1));
+    // The minimum is always allowed, so what it costs counts as normal.
+    const bool is_baseline = used <= min_rate_ || (was_limited && rate_ <= min_rate_);
+    if (is_baseline) add_baseline_sample(*interval.produce_p99_us);
+    if (baseline_us_.size() < kMinBaselineSamples) return;
+    const int64_t usual_us = usual_p99_us();
+    // The baseline may date from a heavier load.
+    if (!is_baseline && *interval.produce_p99_us < usual_us / 2)
+        add_baseline_sample(*interval.produce_p99_us);
+    if (*interval.produce_p99_us > std::max(2 * usual_us, kToleratedUs)) {
+        if (!is_baseline) slow_down(used);
+    } else if (used >= rate_ * 3 / 4) {
+        speed_up();
+    }
+}
+
+void BackgroundRate::add_baseline_sample(int64_t p99_us) {
+    if (baseline_us_.size() == kMaxBaselineSamples) baseline_us_.pop_front();
+    baseline_us_.push_back(p99_us);
+}
+
+int64_t BackgroundRate::usual_p99_us() const {
+    std::vector samples(baseline_us_.begin(), baseline_us_.end());
+    const auto median = samples.begin() + std::ssize(samples) / 2;
+    std::ranges::nth_element(samples, median);
+    return *median;
+}
+
+void BackgroundRate::slow_down(double used) {
+    const double harmful = std::min(used, rate_);
+    safe_rate_ = harmful * 3 / 4;
+    rate_ = std::max(harmful / 2, min_rate_);
+}
+
+void BackgroundRate::speed_up() {
+    rate_ = std::clamp(safe_rate_, rate_ * kSlowGrowth, rate_ * kQuickGrowth);
+}
+
+}  // namespace replication

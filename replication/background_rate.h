@@ -1,0 +1,42 @@
+#pragma once
+#include <cstdint>
+#include <deque>
+#include <limits>
+#include <optional>
+
+namespace replication {
+
+/// Finds the highest rate of background I/O that does not slow this broker's produces. Pure. See
+/// docs/decisions/0058-background-work-follows-produce-latency.md.
+class BackgroundRate {
+  public:
+    static constexpr int64_t kDefaultMinBytesPerSecond = 8 << 20;
+
+    struct Interval {
+        int64_t duration_ms = 0;
+        std::optional<int64_t> produce_p99_us;  // nullopt: there was no produce
+        int64_t background_bytes = 0;
+    };
+
+    void set_min_bytes_per_s(int64_t);
+    void update(const Interval&);
+    /// Nullopt if there is no limit, because nothing is being produced.
+    std::optional<int64_t> bytes_per_s() const;
+
+  private:
+    static constexpr int64_t kIdleAfterMs = 2000;
+
+    void add_baseline_sample(int64_t p99_us);
+    int64_t usual_p99_us() const;
+    void slow_down(double used);
+    void speed_up();
+
+    double min_rate_ = kDefaultMinBytesPerSecond;
+    double rate_ = min_rate_;
+    /// The rate grows quickly up to this, and slowly beyond.
+    double safe_rate_ = std::numeric_limits<double>::infinity();
+    int64_t idle_ms_ = kIdleAfterMs;
+    std::deque<int64_t> baseline_us_;  // of recent intervals with little background work
+};
+
+}  // namespace replication

@@ -1,0 +1,53 @@
+#include "replication/background_throttle.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace replication {
+
+namespace {
+
+/// Unused time is kept only this long: a burst would stall the disk, whatever the mean rate.
+constexpr base::InstantMs kMaxBurstMs = 10;
+
+}  // namespace
+
+void BackgroundThrottle::tick(const io::Shard& shard) {
+    Produces& own = by_shard_[shard.index()];
+    const std::scoped_lock lock(mutex_);
+    if (own.latency_us.count() > 0)
+        interval_produces_.latency_us.add(std::exchange(own, {}).latency_us);
+    if (shard.index() == 0) end_interval(shard.now());
+}
+
+void BackgroundThrottle::end_interval(base::InstantMs now) {
+    BackgroundRate::Interval interval{
+        .duration_ms = now - std::exchange(interval_began_, now).value_or(now),
+        .produce_p99_us = std::nullopt,
+        .background_bytes = std::exchange(interval_bytes_, 0)};
+    if (interval_produces_.latency_us.count() > 0)
+        interval.produce_p99_us = std::exchange(interval_produces_, {}).latency_us.percentile(99);
+    rate_.update(interval);
+}
+
+base::InstantMs BackgroundThrottle::spend(uint64_t bytes, base::InstantMs now) {
+    const std::scoped_lock lock(mutex_);
+    interval_bytes_ += static_cast<int64_t>(bytes);
+    const auto rate = rate_.bytes_per_s();
+    if (!rate) return now;
+    paid_until_ms_ = std::max(paid_until_ms_, static_cast<double>(now - kMaxBurstMs)) +
+                     static_cast<double>(bytes) * 1000 / static_cast<double>(*rate);
+    return std::max(now, static_cast<base::InstantMs>(paid_until_ms_));
+}
+
+std::optional<int64_t> BackgroundThrottle::bytes_per_s() const {
+    const std::scoped_lock lock(mutex_);
+    return rate_.bytes_per_s();
+}
+
+void BackgroundThrottle::set_min_bytes_per_s(int64_t bytes_per_s) {
+    const std::scoped_lock lock(mutex_);
+    rate_.set_min_bytes_per_s(bytes_per_s);
+}
+
+}  // namespace replication

@@ -1,0 +1,53 @@
+#pragma once
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "base/histogram.h"
+#include "base/time.h"
+#include "io/shard.h"
+#include "replication/background_rate.h"
+
+namespace replication {
+
+/// Spaces out the background I/O of a broker, so that it keeps to one BackgroundRate in total.
+class BackgroundThrottle {
+  public:
+    explicit BackgroundThrottle(size_t shard_count) : by_shard_(shard_count) {}
+
+    // On that shard:
+
+    void record_produce(const io::Shard& shard, std::chrono::microseconds latency) {
+        by_shard_[shard.index()].latency_us.add(static_cast<uint64_t>(latency.count()));
+    }
+    /// Call a few times a second. The first shard's call adjusts the rate.
+    void tick(const io::Shard&);
+
+    // From any thread:
+
+    /// Counts a step of background work, and returns the earliest time for the caller's next one.
+    base::InstantMs spend(uint64_t bytes, base::InstantMs now);
+    /// Nullopt if there is no limit.
+    std::optional<int64_t> bytes_per_s() const;
+    void set_min_bytes_per_s(int64_t);
+
+  private:
+    struct alignas(64) Produces {
+        base::Histogram latency_us{3};
+    };
+
+    void end_interval(base::InstantMs now);
+
+    std::vector<Produces> by_shard_;
+    mutable std::mutex mutex_;  // guards the rest
+    BackgroundRate rate_;
+    std::optional<base::InstantMs> interval_began_;
+    Produces interval_produces_;
+    int64_t interval_bytes_ = 0;
+    double paid_until_ms_ = 0;
+};
+
+}  // namespace replication
