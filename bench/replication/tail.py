@@ -82,7 +82,8 @@ def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -
         is_new_client = generator.process is None and not options.quick
         generator.events(case.rate, Step(cluster, CLIENT_WARM_UP_SECONDS if is_new_client else WARM_UP_SECONDS, None))
         before = stage_buckets()
-        with moves.running() if moves else contextlib.nullcontext({}) as moved:
+        with contextlib.ExitStack() as stack:
+            moved: Figures = stack.enter_context(moves.running()) if moves else {}
             figures = generator.events(case.rate, Step(cluster, options.seconds, None))
         return figures | moved | stage_p99_ms(stage_buckets() - before)
 
@@ -103,7 +104,8 @@ def table(results: dict[str, list[Figures]]) -> str:
         ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", "Moved, MB/s",
          *(f"{stage}: p99 below" for stage in STAGES)],
         ([name, f"{CASES[name].rate:,}", f"{CASES[name].partitions:,}",
-          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", "moved_mb_per_s", *STAGES))] for name, rounds in results.items()))
+          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", "moved_mb_per_s", *STAGES))]
+         for name, rounds in results.items()))
 
 
 def main() -> int:
