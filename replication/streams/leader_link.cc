@@ -86,12 +86,12 @@ std::optional<uint32_t> LeaderLink::leader_shard_count() const {
 
 void LeaderLink::begin_relay(size_t bytes) {
     relayed_bytes_ += bytes;
-    stream_.set_paused(relayed_bytes_ > options_.max_relayed_bytes);
+    if (relayed_bytes_ > options_.max_relayed_bytes) stream_.set_paused(true);
 }
 
 void LeaderLink::end_relay(size_t bytes) {
     relayed_bytes_ -= bytes;
-    stream_.set_paused(relayed_bytes_ > options_.max_relayed_bytes);
+    if (relayed_bytes_ <= options_.max_relayed_bytes) stream_.set_paused(false);
 }
 
 void LeaderLink::set_address(const std::string& address) {
