@@ -29,7 +29,7 @@ moldau_library(broker
         requests/planned_moves.cc requests/produce_forwarding.cc
         requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
         requests/read_replicas.cc requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
-        requests/schema_check.cc requests/schema_validator.cc
+        requests/schema_check.cc requests/schema_validator.cc requests/worker_job.cc
         requests/share_state_caller.cc requests/share_state_links.cc
         requests/transaction_gate.cc requests/transaction_links.cc requests/tunnel.cc
         rpc/asks.cc rpc/audit_writer.cc rpc/call_handle.cc rpc/client.cc rpc/fetch.cc

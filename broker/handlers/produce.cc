@@ -8,9 +8,11 @@
 #include "broker/requests/append.h"
 #include "broker/requests/auditing.h"
 #include "broker/requests/produce_forwarding.h"
+#include "broker/requests/quota_wait.h"
 #include "broker/requests/quotas.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
+#include "io/turns.h"
 #include "kafka/records/batch.h"
 #include "metadata/internal_topics.h"
 #include "spdlog/spdlog.h"
@@ -47,20 +49,41 @@ class Produce : public std::enable_shared_from_this<Produce> {
         redirected_ = is_redirected();
         if (!redirected_) charge_quota();
         left_ = 1;  // until all are begun
-        for (size_t t = 0; t < request_.topic_data.size(); ++t) {
+        begin_from(0, 0);
+    }
+
+  private:
+    void begin_from(size_t first_topic, size_t first_partition) {
+        // So many that ordinary producers keep their pipelining.
+        constexpr size_t partitions_per_check = 2000;
+        size_t begun = 0;
+        for (size_t t = first_topic; t < request_.topic_data.size(); ++t) {
             auto& topic = request_.topic_data[t];
             auto& out = response_.responses[t];
             out.name = topic.name;
             out.topic_id = topic.topic_id;
             out.partition_responses.resize(topic.partition_data.size());
             const auto refused = why_refused(topic);
-            for (size_t p = 0; p < topic.partition_data.size(); ++p)
+            for (size_t p = std::exchange(first_partition, 0); p < topic.partition_data.size();
+                 ++p) {
+                if (++begun % partitions_per_check == 0 && io::is_turn_used_up())
+                    return begin_later(t, p);
                 refused ? refuse(t, p, *refused) : begin(t, p);
+            }
         }
         done_one();
     }
 
-  private:
+    /// Exclusively, or the connection's next produce would overtake the rest.
+    void begin_later(size_t t, size_t p) {
+        reply_.run_exclusively([self = shared_from_this(), t, p] {
+            self->call_->local.shard.post([self, t, p] {
+                const RequestTime time(self->call_);
+                self->begin_from(t, p);
+            });
+        });
+    }
+
     /// Whether the client must refresh its metadata first. librdkafka then retries the batches
     /// without counting an attempt, and keeps their order because the connection closes.
     bool is_redirected() const {

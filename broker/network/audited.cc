@@ -1,5 +1,6 @@
 #include "broker/network/audited.h"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -11,7 +12,8 @@ namespace broker {
 
 namespace {
 
-/// A larger response may stand for thousands of events, which would take a long turn to record.
+/// A larger request or response may stand for thousands of events, which would take a long turn
+/// to record.
 constexpr size_t kMaxAuditedBytesOnShard = 16 << 10;
 
 class AuditingResponder final : public Responder,
@@ -25,6 +27,7 @@ class AuditingResponder final : public Responder,
           image_(call.local.newest),
           client_(audit_client(call)),
           api_(api),
+          request_bytes_(call.frame.bytes.size()),
           dry_run_(dry_run),
           describe_(std::move(describe)),
           responder_(std::move(responder)) {}
@@ -36,7 +39,8 @@ class AuditingResponder final : public Responder,
 
     void respond(kafka::Encoded frame,
                  std::vector<std::vector<storage::FileSlice>> files) override {
-        if (worker_ == nullptr || frame.bytes.size() <= kMaxAuditedBytesOnShard)
+        if (worker_ == nullptr ||
+            std::max(request_bytes_, frame.bytes.size()) <= kMaxAuditedBytesOnShard)
             return record_and_send(std::move(frame), std::move(files));
         worker_->run(user_, [self = shared_from_this(), current = local_.image,
                              frame = std::move(frame)](bool runs) mutable {
@@ -106,6 +110,7 @@ class AuditingResponder final : public Responder,
     const metadata::ImagePtr image_;
     const audit::Client client_;
     const kafka::Api api_;
+    const size_t request_bytes_;
     const bool dry_run_;
     DescribeChanges describe_;  // null once recorded
     const std::shared_ptr<Responder> responder_;

@@ -13,6 +13,7 @@
 #include "broker/network/route.h"
 #include "broker/network/slices.h"
 #include "broker/requests/relay.h"
+#include "broker/requests/worker_job.h"
 #include "kafka/header.h"
 #include "kafka/messages/all.h"
 
@@ -147,6 +148,8 @@ void audit_and_handle(CallPtr call, Request request, std::shared_ptr<Responder> 
                       int32_t correlation) {
     if constexpr (audit::Audited<Request, Response>)
         responder = audited<Response>(*call, request, std::move(responder));
+    // Only record batches stay where they were received.
+    if constexpr (!std::is_same_v<Request, kafka::ProduceRequest>) call->frame = {};
     const auto version = call->version;
     Handler(std::move(call), std::move(request),
             Reply<Response>(std::move(responder), correlation, version));
@@ -156,11 +159,10 @@ template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply
 void call_handler(CallPtr call, Request request, std::shared_ptr<Responder> responder,
                   int32_t correlation) {
     if (try_relay(call, request, responder)) return;
-    // Only record batches stay where they were received.
-    if constexpr (!std::is_same_v<Request, kafka::ProduceRequest>) call->frame = {};
     constexpr auto serve = audit_and_handle<Request, Response, Handler>;
     if constexpr (IsSliced<Request>) {
         if (exceeds_a_slice(request)) {
+            call->frame = {};
             Reply<Response> reply(std::move(responder), correlation, call->version);
             return std::make_shared<Slices<Request, Response>>(serve, std::move(call),
                                                                std::move(request), std::move(reply))
@@ -170,12 +172,17 @@ void call_handler(CallPtr call, Request request, std::shared_ptr<Responder> resp
     serve(std::move(call), std::move(request), std::move(responder), correlation);
 }
 
-template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
-void serve_request(const kafka::Request& in, CallPtr call, std::shared_ptr<Responder> responder) {
-    const auto limits = limits_of(*call, in);
+template <class Request>
+base::Result<Request> read_within_limits(const kafka::Request& in, const RequestLimits& limits) {
     auto request = read_body<Request>(in.body, in.header.api_version, limits.budget);
-    const auto status = request.ok() ? limits.check(count_entries(*request)) : request.status();
-    if (!status.ok()) return close_malformed(in, status, *responder);
+    if (request.ok()) RETURN_IF_ERROR(limits.check(count_entries(*request)));
+    return request;
+}
+
+template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
+void serve_decoded(const kafka::Request& in, base::Result<Request>&& request, CallPtr call,
+                   std::shared_ptr<Responder> responder) {
+    if (!request.ok()) return close_malformed(in, request.status(), *responder);
     const int32_t correlation = in.header.correlation_id;
     if constexpr (MayNameTopics<Request>)
         if (names_unknown_topic(*call, *request)) {
@@ -188,6 +195,26 @@ void serve_request(const kafka::Request& in, CallPtr call, std::shared_ptr<Respo
         }
     call_handler<Request, Response, Handler>(std::move(call), *std::move(request),
                                              std::move(responder), correlation);
+}
+
+/// Not the requests whose order on their connection matters although they run side by side.
+template <class Request>
+concept MayDecodeOnWorker = !std::is_same_v<Request, kafka::ProduceRequest> &&
+                            !std::is_same_v<Request, kafka::FetchRequest>;
+
+template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
+void serve_request(const kafka::Request& in, CallPtr call, std::shared_ptr<Responder> responder) {
+    constexpr auto serve = serve_decoded<Request, Response, Handler>;
+    const auto limits = limits_of(*call, in);
+    if constexpr (MayDecodeOnWorker<Request>)
+        if (in.body.size() > kMaxDecodedBytesOnShard)
+            return run_on_worker(call, [in, limits, call, responder] {
+                return [in, call, responder,
+                        request = read_within_limits<Request>(in, limits)]() mutable {
+                    if (responder->is_open()) serve(in, std::move(request), call, responder);
+                };
+            });
+    serve(in, read_within_limits<Request>(in, limits), std::move(call), std::move(responder));
 }
 
 }  // namespace broker

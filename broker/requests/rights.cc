@@ -20,6 +20,13 @@ rights::Client acl_client(const Call& call) {
     return {call.principal->name, call.client_host, call.principal->groups};
 }
 
+/// Only reads and writes repeat often enough to pay for an entry. The cache is keyed by principal,
+/// and two log-ins of one user may have different groups.
+bool is_cached(const rights::Client& client, const kafka::Right& right) {
+    using enum rights::Operation;
+    return client.groups.empty() && (right.operation == read || right.operation == write);
+}
+
 void log_decision(const Call& call, const kafka::Right& right, std::string_view name,
                   const Decision& decision) {
     if (decision) {
@@ -49,8 +56,7 @@ kafka::ErrorCode authorize(const Call& call, const kafka::Right& right, std::str
     const auto* authorizer = authorizer_for(call);
     if (authorizer == nullptr) return kafka::ErrorCode::none;
     const auto client = acl_client(call);
-    // The cache is keyed by principal, and two log-ins of one user may have different groups.
-    const auto decision = client.groups.empty()
+    const auto decision = is_cached(client, right)
                               ? local.decisions.decide(*authorizer, client, right, name)
                               : kafka::decide(*authorizer, client, right, name);
     local.counters.authorized(decision.allowed);

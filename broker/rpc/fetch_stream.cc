@@ -63,7 +63,7 @@ class FetchStream final : public ServerCall<WriteReactor> {
         }
         reply_ = *answer.reply;
         reply_memory_.sending(std::move(answer.hold), reply_.Length());
-        StartWrite(&reply_);
+        start_write(reply_);
     }
 
     void on_finish() override {

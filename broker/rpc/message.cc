@@ -36,6 +36,7 @@ struct Place {
 
 struct Needs {
     bool forwarded = false;
+    size_t field_count = 0;
     size_t batch_bytes = 0;  // at most, for its records
     Place batch;             // the last one
 };
@@ -47,10 +48,9 @@ base::Result<Needs> needs_of(const base::Pieces& message, size_t max_fields) {
     constexpr size_t most = 24;
     base::FieldReader fields(message);
     Needs out;
-    size_t field_count = 0;
     const auto at = [&] { return message.size() - fields.remaining(); };
     for (size_t begin = 0; fields.next(); begin = at()) {
-        if (++field_count > max_fields)
+        if (++out.field_count > max_fields)
             return base::invalid("the request has more than " + std::to_string(max_fields) +
                                  " records or other entries; send them in several requests");
         const size_t size = fields.content().size();
@@ -122,6 +122,7 @@ void MessageReader::read(grpc::ByteBuffer& from, Done done) {
     if (size <= kSmallBytes) return done(take_out(std::move(message), {}));
     const auto needs = needs_of(base::Pieces(std::span(message->received.pieces())), max_fields_);
     if (!needs.ok()) return done(needs.status());
+    message->field_count = needs->field_count;
     auto& budget = needs->forwarded ? memory_.forwarded : memory_.requests;
     const size_t bytes = size + needs->batch_bytes;
     const Place batch = where_ == Records::where_received ? needs->batch : Place();

@@ -24,7 +24,8 @@ struct Message {
     /// `bytes` is only a header.
     std::vector<base::View> records;
     replication::streams::Received received;
-    io::MemoryHold hold;  // none if it is small
+    io::MemoryHold hold;     // none if it is small
+    size_t field_count = 0;  // 0 if it is small
 };
 
 /// Takes a request out of gRPC's buffers once there is memory to work on it: for the request, and

@@ -11,6 +11,7 @@
 #include "broker/requests/auditing.h"
 #include "broker/requests/quotas.h"
 #include "broker/requests/rights.h"
+#include "broker/requests/worker_job.h"
 #include "broker/rpc/replies.h"
 #include "controller/decisions/names.h"
 #include "io/transport/connection.h"
@@ -208,22 +209,34 @@ void Produce::choose(const metadata::Topic& topic) {
     at_ = {topic.id, *ask_.partition};
     if (topic.partition(at_.index) == nullptr)
         return fail(ErrorCode::unknown_topic_or_partition, "the topic has no such partition");
-    next_step([this] { take_batch(); });
+    if (!ask_.has_batch) return next_step([this] { build_batch(); });
+    owner_ = memory_;
+    records_ = memory_->records;
+    end_placing();
 }
 
-void Produce::take_batch() {
-    if (ask_.has_batch) {
-        owner_ = memory_;
-        records_ = memory_->records;
-    } else {
-        auto built = batch_of(ask_.message, io::wall_clock());
-        if (!built.ok()) return finish({.status = std::move(built).status()});
-        const auto batch = std::make_shared<base::Bytes>(*std::move(built));
-        ask_.batch = *batch;
-        owner_ = batch;
-        ask_.message = {};
-        memory_->memory.reset();  // what it has reserved is the batch's now
-    }
+void Produce::build_batch() {
+    constexpr size_t max_records_on_shard = 20'000;
+    if (memory_->field_count <= max_records_on_shard)
+        return take_built_batch(batch_of(ask_.message, io::wall_clock()));
+    run_on_worker(call_, [self = shared_from_this(), owner = memory_, message = ask_.message] {
+        return [self, built = batch_of(message, io::wall_clock())]() mutable {
+            if (self->done_) self->take_built_batch(std::move(built));
+        };
+    });
+}
+
+void Produce::take_built_batch(base::Result<base::Bytes> built) {
+    if (!built.ok()) return finish({.status = std::move(built).status()});
+    const auto batch = std::make_shared<base::Bytes>(*std::move(built));
+    ask_.batch = *batch;
+    owner_ = batch;
+    ask_.message = {};
+    memory_->memory.reset();  // what it has reserved is the batch's now
+    end_placing();
+}
+
+void Produce::end_placing() {
     idempotent_ = has_producer(ask_.batch);
     // Charged now, so that calls that are cancelled or run side by side count too.
     if (!ask_.forwarded)

@@ -54,7 +54,9 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     template <class Step>
     void next_step(Step);
     void choose(const metadata::Topic&);
-    void take_batch();
+    void build_batch();
+    void take_built_batch(base::Result<base::Bytes>);
+    void end_placing();
     base::PartitionIndex in_turn(const metadata::Topic&);
     void wait_for_turn();
     void resume();

@@ -155,7 +155,7 @@ class ShareStream final : public ServerCall<BidiReactor> {
     void write(const base::Bytes& head, const base::Slice& records, io::MemoryHold hold) {
         reply_ = *to_grpc(head, records);
         reply_memory_.sending(std::move(hold), reply_.Length());
-        StartWrite(&reply_);
+        start_write(reply_);
     }
 
     /// The status tells the client that its records are released, and that it has left.

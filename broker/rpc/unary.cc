@@ -163,7 +163,7 @@ class Unary final : public ServerCall<UnaryReactor> {
         operation_->run([this](Answer answer) {
             if (answer.reply) reply_ = *answer.reply;
             reply_memory_.sending(std::move(answer.hold), reply_.Length());
-            finish(answer.status);
+            finish(answer.status, reply_.Length());
         });
     }
 

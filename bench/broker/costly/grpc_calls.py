@@ -16,11 +16,11 @@ from tests.harness.ports import controller_port
 sys.path.insert(0, str(ROOT / "python"))
 from moldau.messages import METHODS  # noqa: E402
 
-MAX_MESSAGE_BYTES = (20 << 20) - 1000
+MAX_MESSAGE_BYTES, MAX_MEMBER_MESSAGE_BYTES = (20 << 20) - 1000, (1 << 20) - 1000
 MAX_TOPICS, MAX_ENTRIES, MAX_FIELDS = 1000, 5000, 119_990
 DEADLINE_SECONDS = 10
 VALUES = {"topic": tenant.TOPIC, "name": "noisy-grpc", "group_id": "noisy-grpc", "max_bytes": 2**31 - 1,
-          "max_records": 2**31 - 1, "timestamp_ms": 1, "generation_id": -1}
+          "max_records": 2**31 - 1, "timestamp_ms": 1, "generation_id": -1, "type": 1}
 
 
 def filled(message: Any) -> Any:
@@ -52,6 +52,7 @@ def requests(method: Any) -> Iterator[tuple[str, bytes]]:
             one = element(method, field, 0)
             yield f"{field.name}, different", plain + b"".join(element(method, field, n) for n in range(count))
             yield f"{field.name}, repeated", plain + one * count
+            yield f"{field.name}, 1 MiB", plain + one * min(MAX_FIELDS, MAX_MEMBER_MESSAGE_BYTES // len(one))
             yield f"{field.name}, most", plain + one * min(MAX_FIELDS, MAX_MESSAGE_BYTES // len(one))
             yield f"{field.name}, 20 MiB", plain + one * (MAX_MESSAGE_BYTES // len(one))
         elif field.name == "batch":

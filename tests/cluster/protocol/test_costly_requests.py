@@ -93,6 +93,13 @@ def test_a_long_list_gets_one_response_with_every_row(client):
     assert sorted(client.call(describe_groups(names)).array(described_group)) == sorted(names)
 
 
+def test_a_large_request_keeps_its_place_in_line(client):
+    client.send(request(describe_groups([f"group-{number}" for number in range(20_000)]), correlation=1)
+                + request(describe_groups(["last"]), correlation=2))
+    responses = [Answer(client.receive()) for _ in range(2)]
+    assert [(response.i32(), response.length()) for response in responses] == [(1, 20_000), (2, 1)]
+
+
 def test_one_request_may_delete_many_groups(client):
     names = [f"absent-{number}" for number in range(13_000)]
     response = client.call(Body("DeleteGroups", 0).length(len(names)).raw(b"".join(
@@ -130,6 +137,16 @@ def test_small_batches_do_not_overtake_a_large_one(client):
         outcomes.append((response.i16(), response.i64()))
     assert outcomes == [(0, 0), (0, 2), (INVALID_RECORD, -1), (CORRUPT, -1)]
     assert end_offset(client, topic) == (0, 3)
+
+
+def test_a_produce_does_not_overtake_one_that_takes_several_turns(client):
+    topic, count = new_topic(client, "turns"), 4999
+    records = gzip.compress(record(0, bytes(50_000)))
+    partition = Body("Produce", 7).i32(0).blob(batch(count=1, attributes=GZIP, records=records)).bytes
+    many = repeated(Body("Produce", 7).string(None).i16(1).i32(60_000).length(1).string(topic), partition, count)
+    client.send(request(many) + request(produce_body(topic, batch(b"last"))))
+    client.receive(), client.receive()
+    assert fetch(client, topic, count)[2].endswith(b"last\0")
 
 
 def test_a_batch_is_recompressed_as_its_topic_demands(broker, client):

@@ -224,6 +224,14 @@ def test_follow_prints_new_events(secured: Cluster) -> None:
             follower.terminate()
 
 
+def test_each_change_of_a_large_request_is_recorded(secured: Cluster, tmp_path: pathlib.Path) -> None:
+    names = [f"{number}-{'x' * 200}" for number in range(100)]
+    with Connection(secured.port, login=login_of(secured, tmp_path, "bulk")) as bulk:
+        assert set(calls.create_topics(bulk, *names)) == {TOPIC_AUTHORIZATION_FAILED}
+    events = recorded(secured, len(names), "--user", "bulk", "--operation", "createtopics")
+    assert sorted(event["resource"] for event in events) == sorted(names)
+
+
 def test_a_flood_is_counted_and_hides_nothing_else(secured: Cluster, tmp_path: pathlib.Path) -> None:
     names = [f"topic-{i}" for i in range(3000)]
     with Connection(secured.port, login=login_of(secured, tmp_path, "mallory")) as mallory:
