@@ -8,9 +8,9 @@ namespace replication {
 namespace {
 
 constexpr size_t kMinBaselineSamples = 4;
-constexpr size_t kMaxBaselineSamples = 16;
+constexpr size_t kMaxBaselineSamples = 64;
 /// A shorter latency is never worth delaying a recovery for.
-constexpr int64_t kToleratedUs = 10'000;
+constexpr int64_t kToleratedUs = 3000;
 constexpr double kQuickGrowth = 1.25;
 /// Slow, because every probe of the limit costs produces a stall.
 constexpr double kSlowGrowth = 1.02;
@@ -28,7 +28,7 @@ std::optional<int64_t> BackgroundRate::bytes_per_s() const {
 }
 
 void BackgroundRate::update(const Interval& interval) {
-    if (!interval.produce_p99_us) {
+    if (!interval.produce_mean_us) {
         idle_ms_ += interval.duration_ms;
         return;
     }
@@ -38,29 +38,30 @@ void BackgroundRate::update(const Interval& interval) {
                         static_cast<double>(std::max<int64_t>(interval.duration_ms, 1));
     // The minimum is always allowed, so what it costs counts as normal.
     const bool is_baseline = used <= min_rate_ || (was_limited && rate_ <= min_rate_);
-    if (is_baseline) add_baseline_sample(*interval.produce_p99_us);
+    if (is_baseline) add_baseline_sample(*interval.produce_mean_us);
     if (baseline_us_.size() < kMinBaselineSamples) return;
-    const int64_t usual_us = usual_p99_us();
+    const int64_t usual_us = usual_mean_us();
     // The baseline may date from a heavier load.
-    if (!is_baseline && *interval.produce_p99_us < usual_us / 2)
-        add_baseline_sample(*interval.produce_p99_us);
-    if (*interval.produce_p99_us > std::max(2 * usual_us, kToleratedUs)) {
+    if (!is_baseline && *interval.produce_mean_us < usual_us / 2)
+        add_baseline_sample(*interval.produce_mean_us);
+    if (*interval.produce_mean_us > std::max(usual_us * 3 / 2, kToleratedUs)) {
         if (!is_baseline) slow_down(used);
     } else if (used >= rate_ * 3 / 4) {
         speed_up();
     }
 }
 
-void BackgroundRate::add_baseline_sample(int64_t p99_us) {
+void BackgroundRate::add_baseline_sample(int64_t mean_us) {
     if (baseline_us_.size() == kMaxBaselineSamples) baseline_us_.pop_front();
-    baseline_us_.push_back(p99_us);
+    baseline_us_.push_back(mean_us);
 }
 
-int64_t BackgroundRate::usual_p99_us() const {
+/// The lower quartile, as other brokers' background work slows some of the samples too.
+int64_t BackgroundRate::usual_mean_us() const {
     std::vector samples(baseline_us_.begin(), baseline_us_.end());
-    const auto median = samples.begin() + std::ssize(samples) / 2;
-    std::ranges::nth_element(samples, median);
-    return *median;
+    const auto quartile = samples.begin() + std::ssize(samples) / 4;
+    std::ranges::nth_element(samples, quartile);
+    return *quartile;
 }
 
 void BackgroundRate::slow_down(double used) {

@@ -14,7 +14,7 @@ class BackgroundRate {
 
     struct Interval {
         int64_t duration_ms = 0;
-        std::optional<int64_t> produce_p99_us;  // nullopt: there was no produce
+        std::optional<int64_t> produce_mean_us;  // nullopt: there was no produce
         int64_t background_bytes = 0;
     };
 
@@ -26,8 +26,8 @@ class BackgroundRate {
   private:
     static constexpr int64_t kIdleAfterMs = 2000;
 
-    void add_baseline_sample(int64_t p99_us);
-    int64_t usual_p99_us() const;
+    void add_baseline_sample(int64_t mean_us);
+    int64_t usual_mean_us() const;
     void slow_down(double used);
     void speed_up();
 

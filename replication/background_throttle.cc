@@ -13,20 +13,18 @@ constexpr base::InstantMs kMaxBurstMs = 10;
 }  // namespace
 
 void BackgroundThrottle::tick(const io::Shard& shard) {
-    Produces& own = by_shard_[shard.index()];
     const std::scoped_lock lock(mutex_);
-    if (own.latency_us.count() > 0)
-        interval_produces_.latency_us.add(std::exchange(own, {}).latency_us);
+    interval_produces_.add(std::exchange(by_shard_[shard.index()], {}));
     if (shard.index() == 0) end_interval(shard.now());
 }
 
 void BackgroundThrottle::end_interval(base::InstantMs now) {
     BackgroundRate::Interval interval{
         .duration_ms = now - std::exchange(interval_began_, now).value_or(now),
-        .produce_p99_us = std::nullopt,
+        .produce_mean_us = std::nullopt,
         .background_bytes = std::exchange(interval_bytes_, 0)};
-    if (interval_produces_.latency_us.count() > 0)
-        interval.produce_p99_us = std::exchange(interval_produces_, {}).latency_us.percentile(99);
+    if (const Produces produces = std::exchange(interval_produces_, {}); produces.count > 0)
+        interval.produce_mean_us = produces.total_us / produces.count;
     rate_.update(interval);
 }
 

@@ -6,7 +6,6 @@
 #include <optional>
 #include <vector>
 
-#include "base/histogram.h"
 #include "base/time.h"
 #include "io/shard.h"
 #include "replication/background_rate.h"
@@ -21,7 +20,7 @@ class BackgroundThrottle {
     // On that shard:
 
     void record_produce(const io::Shard& shard, std::chrono::microseconds latency) {
-        by_shard_[shard.index()].latency_us.add(static_cast<uint64_t>(latency.count()));
+        by_shard_[shard.index()].add({1, latency.count()});
     }
     /// Call a few times a second. The first shard's call adjusts the rate.
     void tick(const io::Shard&);
@@ -36,7 +35,13 @@ class BackgroundThrottle {
 
   private:
     struct alignas(64) Produces {
-        base::Histogram latency_us{3};
+        int64_t count = 0;
+        int64_t total_us = 0;
+
+        void add(const Produces& other) {
+            count += other.count;
+            total_us += other.total_us;
+        }
     };
 
     void end_interval(base::InstantMs now);
