@@ -150,7 +150,10 @@ uint64_t frame_size(size_t entries, uint64_t bytes) {
     return round_to_blocks(header_bytes + entries * entry_header_bytes + bytes);
 }
 
-FrameWriter::FrameWriter() : bytes_(header_bytes) {}
+FrameWriter::FrameWriter(uint64_t expected_size) {
+    bytes_.reserve(expected_size);
+    bytes_.resize(header_bytes);
+}
 
 bool FrameWriter::empty() const { return bytes_.size() == header_bytes; }
 

@@ -67,7 +67,8 @@ uint64_t frame_size(size_t entries, uint64_t bytes);
 
 class FrameWriter {
   public:
-    FrameWriter();
+    /// Allocates for a frame of this size at once.
+    explicit FrameWriter(uint64_t expected_size = 0);
 
     bool empty() const;
     uint64_t size() const;  // in the journal

@@ -233,14 +233,17 @@ base::Status Journal::run(std::span<Sync> syncs) {
     return record_failure(sync_file());
 }
 
-base::Status Journal::write_group(std::span<Sync> syncs) {
+uint64_t Journal::frame_size_of(std::span<const Sync> syncs) {
     uint64_t bytes = 0;
     for (const Sync& sync : syncs) bytes += sync.tail_->size();
+    return journal::frame_size(syncs.size(), bytes);
+}
+
+base::Status Journal::write_group(std::span<Sync> syncs) {
     {
         const std::lock_guard writing(mutex_);
         RETURN_IF_ERROR(await_frame());
-        const uint64_t room = journal::frame_size(syncs.size(), bytes);
-        if (space_.accepts_records(room)) return record_failure(write_tails(syncs));
+        if (space_.accepts_records(frame_size_of(syncs))) return record_failure(write_tails(syncs));
     }
     for (Sync& sync : syncs) RETURN_IF_ERROR(sync_segment(sync));
     return base::ok();
@@ -298,7 +301,7 @@ journal::Space::Place Journal::allocate(std::span<Sync> syncs, uint64_t bytes) {
 }
 
 base::Status Journal::write_tails(std::span<Sync> syncs) {
-    journal::FrameWriter frame;
+    journal::FrameWriter frame(frame_size_of(syncs));
     RETURN_IF_ERROR(add_tails(syncs, frame));
     if (frame.empty()) return base::ok();
     RETURN_IF_ERROR(make_room(frame.size()));

@@ -121,6 +121,7 @@ class Journal final : public SharedSync {
     base::Status write_group(std::span<Sync>);
     base::Status sync_segment(Sync&);
     base::Status write_tails(std::span<Sync>);
+    static uint64_t frame_size_of(std::span<const Sync>);
     static base::Status add_tails(std::span<const Sync>, journal::FrameWriter&);
     /// Allocates the frame of these syncs, which must fit on this side.
     journal::Space::Place allocate(std::span<Sync>, uint64_t bytes);

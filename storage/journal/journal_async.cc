@@ -41,12 +41,9 @@ void Journal::open_async_writer() {
 /// Reading a tail back from its segment, and switching sides, may block.
 bool Journal::can_start(std::span<const Sync> syncs) const {
     if (!has_async_writer_ || !health_.ok() || !space_.is_synced()) return false;
-    uint64_t bytes = 0;
-    for (const Sync& sync : syncs) {
+    for (const Sync& sync : syncs)
         if (sync.tail_->bytes.size() != sync.tail_->size()) return false;
-        bytes += sync.tail_->size();
-    }
-    const uint64_t size = journal::frame_size(syncs.size(), bytes);
+    const uint64_t size = frame_size_of(syncs);
     return size <= io::AsyncWriter::max_bytes && space_.has_room(size) &&
            space_.accepts_records(size);
 }
@@ -54,7 +51,7 @@ bool Journal::can_start(std::span<const Sync> syncs) const {
 bool Journal::try_start(std::span<Sync> syncs, io::Shard& shard, base::Function<void()> ended) {
     const std::unique_lock writing(mutex_, std::try_to_lock);
     if (!writing || !can_start(syncs)) return false;
-    journal::FrameWriter frame;
+    journal::FrameWriter frame(frame_size_of(syncs));
     if (!add_tails(syncs, frame).ok() || frame.empty()) return false;
     const auto place = allocate(syncs, frame.size());
     in_flight_ = true;
