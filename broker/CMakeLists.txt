@@ -22,6 +22,7 @@ moldau_library(broker
         network/connection_counts.cc network/connection_limits.cc
         network/connections.cc network/dispatch.cc network/kafka_client.cc network/new_topics.cc network/route.cc
         peers/byte_flow.cc peers/dialler.cc peers/forwarder.cc peers/share_state_calls.cc peers/transaction_calls.cc
+        peers/transaction_stream.cc
         replicas/assignments.cc replicas/awaited_elections.cc replicas/isr_changes.cc replicas/metadata_follower.cc
         replicas/throttles.cc replicas/traffic_rates.cc
         requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
@@ -36,7 +37,7 @@ moldau_library(broker
         rpc/fetch_stream.cc rpc/group_member.cc rpc/group_stream.cc rpc/kafka_call.cc rpc/kafka_translation.cc
         rpc/result_streams.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc rpc/replies.cc
         rpc/service.cc rpc/share_messages.cc rpc/share_sessions.cc rpc/share_stream.cc rpc/unary.cc
-        rpc/broker_produce.cc rpc/share_environment.cc
+        rpc/broker_produce.cc rpc/share_environment.cc rpc/served_transaction_stream.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
         shard/fair_worker.cc shard/produce_stages.cc
     COLD

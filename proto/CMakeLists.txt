@@ -26,7 +26,7 @@ function(generate out)
     set_source_files_properties(${generated}/proto/${out}.cc PROPERTIES COMPILE_OPTIONS -w)
 endfunction()
 
-set(hot broker.pb raft.pb replication.pb)
+set(hot broker.pb raft.pb replication.pb transaction_stream.pb)
 # broker.pb and metadata.pb can't be in one unit: protoc gives their private tables the same names.
 set(cold controller.pb metadata.pb reflection_v1.pb reflection_v1alpha.pb)
 foreach(name ${hot} ${cold})

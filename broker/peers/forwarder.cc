@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "broker/peers/dialler.h"
+#include "broker/peers/transaction_stream.h"
+#include "io/run_on.h"
 #include "io/transport/caller.h"
 
 namespace broker::rpc {
@@ -21,12 +23,26 @@ struct Forwarder::Line {
     Line(io::Shard& at, const std::shared_ptr<const transport::Security>& security)
         : shard(at),
           caller(at, {.most_message_bytes = kMaxForwardedBytes, .security = security}),
-          dialler(at, security) {}
+          dialler(at, security),
+          stream_security(security) {}
+
+    /// Empty for a broker that is unknown or cut off. The library's calls then fail as they should.
+    std::string stream_address(base::BrokerId to) const {
+        const auto found = addresses.find(to);
+        return found == addresses.end() || cut.contains(to.value) ? "" : found->second;
+    }
+    void update_stream_addresses() {
+        for (auto& [to, stream] : transaction_streams) stream.set_address(stream_address(to));
+    }
 
     io::Shard& shard;
     transport::Caller caller;
     Dialler dialler;
+    const std::shared_ptr<const transport::Security> stream_security;
     std::map<base::BrokerId, std::string> addresses;
+    std::set<int32_t> cut;
+    std::map<base::BrokerId, TransactionStream> transaction_streams;
+    bool is_stopped = false;
 };
 
 Forwarder::Forwarder(io::Shards& shards,
@@ -99,6 +115,16 @@ std::unique_ptr<io::Stream> Forwarder::relay(io::Shard& from, base::BrokerId to,
     return route.dialler.dial(address->second, to.value, client);
 }
 
+TransactionStream* Forwarder::transaction_stream(io::Shard& from, base::BrokerId to) {
+    auto& route = *lines_[from.index()];
+    if (route.is_stopped) return nullptr;
+    const auto [entry, is_new] =
+        route.transaction_streams.try_emplace(to, from, route.stream_security);
+    TransactionStream& stream = entry->second;
+    if (is_new) stream.set_address(route.stream_address(to));
+    return stream.prepare() ? &stream : nullptr;
+}
+
 const std::map<base::BrokerId, std::string>& Forwarder::addresses(const io::Shard& from) const {
     return lines_[from.index()]->addresses;
 }
@@ -108,6 +134,7 @@ void Forwarder::set_addresses(const std::map<base::BrokerId, std::string>& addre
         route->shard.run([&route = *route, addresses] {
             route.addresses = addresses;
             route.dialler.redial();
+            route.update_stream_addresses();
         });
 }
 
@@ -116,11 +143,18 @@ void Forwarder::set_cut(const std::set<int32_t>& nodes) {
         route->shard.run([&route = *route, nodes] {
             route.caller.set_cut(nodes);
             route.dialler.set_cut(nodes);
+            route.cut = nodes;
+            route.update_stream_addresses();
         });
 }
 
 void Forwarder::stop() {
+    if (std::exchange(is_stopped_, true)) return;
     for (auto& route : lines_) {
+        io::run_on(route->shard, [&] {
+            route->is_stopped = true;
+            route->transaction_streams.clear();
+        });
         route->caller.stop();
         route->dialler.stop();
     }

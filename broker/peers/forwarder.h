@@ -23,6 +23,8 @@ class Security;
 
 namespace broker::rpc {
 
+class TransactionStream;
+
 /// Makes gRPC calls to other brokers, each over its own one connection, which lives on one of the
 /// shards, and opens Relays to them. What it carries is the caller's business. From any shard.
 class Forwarder {
@@ -45,6 +47,9 @@ class Forwarder {
     /// no address of the broker is known, or after stop(); all else shows when it is used.
     std::unique_ptr<io::Stream> relay(io::Shard& from, base::BrokerId to, const RelayedClient&);
 
+    /// The calling shard's stream to that broker, if it can take a call now.
+    TransactionStream* transaction_stream(io::Shard& from, base::BrokerId to);
+
     /// Where the brokers are, as the shard that asks knows it.
     const std::map<base::BrokerId, std::string>& addresses(const io::Shard& from) const;
 
@@ -63,6 +68,7 @@ class Forwarder {
     void with_caller(base::BrokerId to, Done done, Call call);
 
     std::vector<std::unique_ptr<Line>> lines_;  // by shard
+    bool is_stopped_ = false;
 };
 
 }  // namespace broker::rpc

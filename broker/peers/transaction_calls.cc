@@ -7,6 +7,7 @@
 #include "base/protobuf.h"
 #include "broker/peers/forwarder.h"
 #include "broker/peers/proto_messages.h"
+#include "broker/peers/transaction_stream.h"
 #include "io/transport/convert.h"
 #include "proto/broker.pb.h"
 
@@ -26,33 +27,51 @@ class ForwardedTransactionCalls final : public TransactionCalls {
     void add_partition(io::Shard& from, base::BrokerId coordinator,
                        const AddPartitionRequest& request, std::chrono::milliseconds timeout,
                        base::Function<void(base::Result<AddPartitionResult>)> done) override {
-        forwarder_.call(from, coordinator, kAddToTransaction, transport::to_grpc(encode(request)),
-                        timeout,
-                        [done = std::move(done)](const base::Status& status,
-                                                 const grpc::ByteBuffer& reply) mutable {
-                            if (!status.ok()) return done(status);
-                            const auto bytes = transport::from_grpc(reply);
-                            done(read_add_partition_result(base::as_bytes(bytes)));
-                        });
+        const auto result = std::make_shared<base::Result<AddPartitionResult>>(malformed_message());
+        start(
+            from, coordinator,
+            {.method = TransactionStream::Method::add_to_transaction,
+             .request = encode(request),
+             .timeout = timeout,
+             .on_reply = [result](base::View reply) { *result = read_add_partition_result(reply); },
+             .on_done =
+                 [result, done = std::move(done)](const base::Status& status) mutable {
+                     done(status.ok() ? *result : status);
+                 }});
     }
 
     void write(io::Shard& from, base::BrokerId leader, const std::vector<MarkerToWrite>& markers,
                std::chrono::milliseconds timeout,
                base::Function<void(const std::vector<MarkerWritten>&)> written,
                base::Function<void(const base::Status&)> done) override {
-        forwarder_.stream(
-            from, leader, kWriteMarkers, transport::to_grpc(encode(markers)), timeout,
-            [written = std::move(written)](const grpc::ByteBuffer& reply) mutable {
-                const auto bytes = transport::from_grpc(reply);
-                if (const auto some = read_written(base::as_bytes(bytes)); some.ok())
-                    written(*some);
-            },
-            [done = std::move(done)](const base::Status& status, const grpc::ByteBuffer&) mutable {
-                done(status);
-            });
+        start(from, leader,
+              {.method = TransactionStream::Method::write_markers,
+               .request = encode(markers),
+               .timeout = timeout,
+               .on_reply =
+                   [written = std::move(written)](base::View reply) mutable {
+                       if (const auto some = read_written(reply); some.ok()) written(*some);
+                   },
+               .on_done = std::move(done)});
     }
 
   private:
+    void start(io::Shard& from, base::BrokerId to, TransactionStream::Call call) {
+        if (auto* stream = forwarder_.transaction_stream(from, to))
+            return stream->start(std::move(call));
+        // On the wire, a unary call is a stream with one reply.
+        const bool has_markers = call.method == TransactionStream::Method::write_markers;
+        forwarder_.stream(
+            from, to, has_markers ? kWriteMarkers : kAddToTransaction,
+            transport::to_grpc(call.request), call.timeout,
+            [on_reply = std::move(call.on_reply)](const grpc::ByteBuffer& reply) mutable {
+                const auto bytes = transport::from_grpc(reply);
+                on_reply(base::as_bytes(bytes));
+            },
+            [on_done = std::move(call.on_done)](
+                const base::Status& status, const grpc::ByteBuffer&) mutable { on_done(status); });
+    }
+
     Forwarder& forwarder_;
 };
 

@@ -102,6 +102,13 @@ void TransactionLinks::call_coordinator(
                           });
 }
 
+void TransactionLinks::handle_marker(io::Shard& from, const rpc::MarkerToWrite& marker,
+                                     MarkerWriter::Done done) {
+    const auto topic = locals_[from.index()]->newest->topic(marker.partition.topic);
+    if (!topic) return done(ErrorCode::unknown_topic_or_partition);
+    writer_->write(from, topic->name, marker, std::move(done));
+}
+
 void TransactionLinks::handle_partition_request(
     io::Shard& from, const rpc::AddPartitionRequest& request,
     base::Function<void(const rpc::AddPartitionResult&)> done) {

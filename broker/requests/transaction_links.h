@@ -66,6 +66,8 @@ class TransactionLinks final : private TransactionGate::Outside {
     /// Handles a partition leader's request to a coordinator on this broker.
     void handle_partition_request(io::Shard& from, const rpc::AddPartitionRequest&,
                                   base::Function<void(const rpc::AddPartitionResult&)> done);
+    /// Handles a marker from a coordinator on another broker.
+    void handle_marker(io::Shard& from, const rpc::MarkerToWrite&, MarkerWriter::Done);
 
   private:
     bool is_transaction_open(const base::TopicPartition&,

@@ -88,12 +88,9 @@ class MarkersStream final : public ResultStream<MarkerWritten> {
 
     void write(const std::vector<MarkerToWrite>& markers) {
         expect(markers.size());
-        auto& writer = host().services.transaction_links.writer();
-        for (size_t i = 0; i < markers.size(); ++i) {
-            const auto topic = host().local.newest->topic(markers[i].partition.topic);
-            if (topic) writer.write(shard(), topic->name, markers[i], result_callback(i));
-            else result_callback(i)(kafka::ErrorCode::unknown_topic_or_partition);
-        }
+        for (size_t i = 0; i < markers.size(); ++i)
+            host().services.transaction_links.handle_marker(shard(), markers[i],
+                                                            result_callback(i));
     }
 };
 

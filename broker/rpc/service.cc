@@ -4,6 +4,7 @@
 #include <grpcpp/support/byte_buffer.h>
 #include <grpcpp/support/server_callback.h>
 
+#include <array>
 #include <atomic>
 #include <utility>
 
@@ -12,8 +13,10 @@
 #include "broker/peers/forwarder.h"
 #include "broker/rpc/reactors.h"
 #include "broker/rpc/relayed.h"
+#include "broker/rpc/served_transaction_stream.h"
 #include "io/run_on.h"
 #include "io/transport/convert.h"
+#include "io/transport/direct/shard_hint.h"
 #include "proto/broker.grpc.pb.h"
 
 namespace broker::rpc {
@@ -41,10 +44,13 @@ class Refused final : public Reactor {
 struct Service::State {
     explicit State(std::shared_ptr<const transport::Security> s) : security(std::move(s)) {}
 
+    std::array<Gate*, 4> gates() { return {&gate, &relays, &coordination, &transaction_streams}; }
+
     const std::shared_ptr<const transport::Security> security;
     Gate gate{kMostCalls};
     Gate relays{kMostRelays};
     Gate coordination{kMostCalls};  // of other brokers; however many calls of clients there are
+    Gate transaction_streams{kMostCalls};
     std::atomic<size_t> turn{0};
     // By shard; there while the gates are open.
     std::vector<std::unique_ptr<KafkaClient>> kafka;
@@ -71,7 +77,7 @@ using RawMethods = v1::Broker::WithRawCallbackMethod_Produce<
 
 /// The messages are taken as bytes: what can't be read is refused in our words, and what is large
 /// is not copied more often than need be.
-class Service::Methods final : public RawMethods {
+class Service::Methods final : public RawMethods, public transport::DirectService {
   public:
     explicit Methods(State& state) : state_(state) {}
 
@@ -162,6 +168,16 @@ class Service::Methods final : public RawMethods {
                      *request, *reply);
     }
 
+    void offer(transport::DirectSocket& socket) override {
+        if ((socket.shard & transport::transaction_stream_flag) == 0) return;
+        Gate& gate = state_.transaction_streams;
+        if (gate.enter(0) != Gate::Entry::in) return;
+        Calls& calls =
+            *state_
+                 .calls[(socket.shard - transport::transaction_stream_flag) % state_.calls.size()];
+        serve_transaction_stream(calls, Pass(gate, 0), std::move(socket));
+    }
+
   private:
     /// A call of a client that has one request and one reply.
     UnaryReactor* answer(Method method, grpc::CallbackServerContext& context,
@@ -211,9 +227,7 @@ void Service::open(Services& services, const std::vector<std::unique_ptr<Local>>
         state_->calls.push_back(std::make_unique<Calls>(
             Host{services, *local, forwarder, kafka, state_->security.get()}));
     }
-    state_->gate.open();
-    state_->relays.open();
-    state_->coordination.open();
+    for (Gate* gate : state_->gates()) gate->open();
 }
 
 void Service::stop() {
@@ -221,9 +235,7 @@ void Service::stop() {
         for (auto* work : std::set(calls.works))
             (work->*how)(base::unavailable("the broker is stopping"));
     };
-    state_->gate.close();
-    state_->relays.close();
-    state_->coordination.close();
+    for (Gate* gate : state_->gates()) gate->close();
     for (auto& calls : state_->calls)
         calls->host.local.shard.post([&calls = *calls, end] {
             calls.closed = true;
@@ -233,9 +245,7 @@ void Service::stop() {
         });
     // What was asked for a call is in the gate until it is answered.
     for (auto& kafka : state_->kafka) kafka->stop();
-    state_->gate.wait();
-    state_->relays.wait();
-    state_->coordination.wait();
+    for (Gate* gate : state_->gates()) gate->wait();
     for (auto& calls : state_->calls)
         io::run_on(calls->host.local.shard, [&calls = *calls] { calls.abort_timer.reset(); });
 }

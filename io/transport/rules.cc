@@ -45,6 +45,7 @@ constexpr Rule kRules[] = {
     {"/moldau.controller.v1.Controller/Transfer", Audience::super_users},
     {"/moldau.raft.v1.Raft/Exchange", Audience::nodes},
     {"/moldau.replication.v1.Replication/Follow", Audience::nodes},
+    {"/moldau.transaction_stream.v1.TransactionStream/Exchange", Audience::nodes},
 };
 
 const Rule* rule_of(std::string_view method) {

@@ -72,7 +72,7 @@ void record_streams(grpc::ServerBuilder& builder, std::shared_ptr<const Security
     builder.experimental().SetInterceptorCreators(std::move(factories));
 }
 
-/// Gives each accepted connection to the DirectService or to gRPC's library.
+/// Gives each accepted connection to a DirectService or to gRPC's library.
 class Dispatcher {
   public:
     Dispatcher(grpc::ServerBuilder& builder, const Server::Options& options,
@@ -87,7 +87,7 @@ class Dispatcher {
         if (security_ == nullptr || security_->mixed())
             without_tls_ = add(grpc::InsecureServerCredentials());
         for (auto* service : services)
-            if (auto* direct = dynamic_cast<DirectService*>(service)) direct_ = direct;
+            if (auto* direct = dynamic_cast<DirectService*>(service)) direct_.push_back(direct);
     }
 
     void operator()(io::Descriptor socket, base::View first_bytes) const {
@@ -95,8 +95,11 @@ class Dispatcher {
         const auto& matching = tls ? with_tls_ : without_tls_;
         const auto shard = find_shard_hint(first_bytes);
         DirectSocket accepted{std::move(socket), shard.value_or(0), tls ? security_ : nullptr};
-        if (matching && shard && direct_ != nullptr) direct_->offer(accepted);
-        if (!accepted.socket.is_open()) return;
+        if (matching && shard)
+            for (auto* service : direct_) {
+                service->offer(accepted);
+                if (!accepted.socket.is_open()) return;
+            }
         grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
         connection.fd = accepted.socket.release();
         // Current versions of gRPC require a valid descriptor here, but never use it.
@@ -114,7 +117,7 @@ class Dispatcher {
     // Null for a kind of connection that is not allowed.
     std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> with_tls_;
     std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> without_tls_;
-    DirectService* direct_ = nullptr;
+    std::vector<DirectService*> direct_;
 };
 
 }  // namespace

@@ -37,8 +37,7 @@ class Server {
 
     /// Serves. The services outlive the server, which is stopped before what they post to.
     /// kFailedPrecondition if the address can't be listened on, or the keys don't do for a server.
-    /// Where the security is mixed, it serves connections with TLS and without. At most one
-    /// service may be a DirectService.
+    /// Where the security is mixed, it serves connections with TLS and without.
     static base::Result<std::unique_ptr<Server>> start(const Options&,
                                                        const std::vector<grpc::Service*>&);
     ~Server();

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "io/transport/convert.h"
+#include "io/transport/direct/shard_hint.h"
 #include "io/transport/write_turn.h"
 #include "proto/replication.grpc.pb.h"
 #include "replication/streams/buffers.h"
@@ -119,6 +120,7 @@ class Entrance::Service final
     }
 
     void offer(transport::DirectSocket& socket) override {
+        if ((socket.shard & transport::transaction_stream_flag) != 0) return;
         auto inside = in_flight_.enter();
         if (inside == nullptr) return;
         auto& queued = queued_sockets_[socket.shard % queued_sockets_.size()];

@@ -83,6 +83,8 @@ class Transactional {
         });
     }
 
+    const std::string& transactional_id() const { return transactional_id_; }
+
     base::ProducerId id{-1};
     int16_t epoch = -1;
     int32_t sequence = 0;

@@ -13,6 +13,9 @@ namespace transport {
 /// From the range that RFC 7540 reserves for experimental use.
 inline constexpr uint16_t shard_setting_id = 0xf4d0;
 
+/// Added to the hint of a transaction stream. Hints without it are for replication.
+inline constexpr uint32_t transaction_stream_flag = uint32_t{1} << 30;
+
 /// The name to offer by ALPN, in addition to "h2".
 std::string shard_protocol_name(uint32_t shard);
 
