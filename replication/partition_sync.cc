@@ -12,9 +12,17 @@ namespace replication {
 namespace {
 
 // With write.caching: what a power loss may take, and what recovery has to look through.
-constexpr std::chrono::milliseconds flush_interval{1000};
+constexpr std::chrono::milliseconds max_flush_interval{1000};
 constexpr std::chrono::milliseconds sync_again_after{100};
 constexpr uint64_t unsynced_bytes_most = uint64_t{64} << 20;
+
+/// Differs by partition, so that their syncs drift apart. Together they would fill the disk's
+/// queue, and an append would block its shard on a page that waits there.
+std::chrono::milliseconds flush_interval_of(const base::TopicPartition& id) {
+    constexpr uint64_t spread_ms = 250, step_ms = 97;
+    const uint64_t early_ms = (id.topic.lo + static_cast<uint64_t>(id.index) * step_ms) % spread_ms;
+    return max_flush_interval - std::chrono::milliseconds(early_ms);
+}
 
 }  // namespace
 
@@ -30,7 +38,7 @@ void Partition::schedule_sync() {
     if (syncing_ || unsynced_bytes_ == 0) return;
     if (!options_.write_caching || unsynced_bytes_ >= unsynced_bytes_most) return start_sync();
     if (flush_timer_) return;
-    flush_timer_ = shard_.after(flush_interval, [this] {
+    flush_timer_ = shard_.after(flush_interval_of(id_), [this] {
         const auto spent = std::move(flush_timer_);
         start_sync();
     });
