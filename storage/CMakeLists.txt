@@ -6,7 +6,7 @@ moldau_library(storage
     SOURCES
         aborted.cc checkpoint.cc cleaner/aborts.cc cleaner/stream.cc cleaner/swap.cc cleaner/writer.cc destroy.cc
         empty_batches.cc index.cc journal/frame.cc journal/journal.cc journal/journal_async.cc journal/last_frame.cc journal/replay.cc
-        journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc log_compaction.cc log_repair.cc
+        journal/journaled_files.cc journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc log_compaction.cc log_repair.cc
         lost_records.cc partition_log.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
         partition_log_rows.cc producer_states.cc producers.cc recovery.cc recovery_state.cc retention.cc
         future_log.cc log_copy.cc log_copy_cutover.cc log_move.cc read_ahead.cc segment_read_ahead.cc
@@ -28,7 +28,7 @@ moldau_test(storage_test
         journal/space_test.cc large_snapshots_test.cc lineage_test.cc log_pieces_test.cc log_test.cc
         log_transactions_test.cc lost_records_test.cc producer_states_test.cc producers_test.cc recovery_test.cc
         log_copy_test.cc log_move_test.cc retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
-        journal/write_out_test.cc read_ahead_test.cc
+        journal/journaled_files_test.cc journal/write_out_test.cc read_ahead_test.cc
     DEPS storage)
 
 moldau_test(log_sim

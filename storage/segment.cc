@@ -1,4 +1,5 @@
 #include "storage/segment.h"
+#include "storage/segment_file.h"
 
 #include <algorithm>
 #include <array>
@@ -74,7 +75,8 @@ std::unique_ptr<Segment> Segment::planned(io::Disk& disk, const std::string& dir
 
 base::Status Segment::make_file() {
     RETURN_IF_ERROR(remove_index(*disk_, directory_, base_));
-    ASSIGN_OR_RETURN(file_, disk_->open(path(segment_name(base_)), io::Open::create_new));
+    ASSIGN_OR_RETURN(file_,
+                     open_segment_file(*disk_, path(segment_name(base_)), io::Open::create_new));
     return base::ok();
 }
 
@@ -88,8 +90,8 @@ base::Result<std::unique_ptr<Segment>> Segment::create(io::Disk& disk, const std
 base::Result<std::unique_ptr<Segment>> Segment::open(io::Disk& disk, const std::string& directory,
                                                      base::Offset base, base::TimestampMs now) {
     std::unique_ptr<Segment> segment(new Segment(disk, directory, base, now));
-    ASSIGN_OR_RETURN(segment->file_,
-                     disk.open(segment->path(segment_name(base)), io::Open::existing));
+    ASSIGN_OR_RETURN(segment->file_, open_segment_file(disk, segment->path(segment_name(base)),
+                                                       io::Open::existing));
     return segment;
 }
 
@@ -107,7 +109,8 @@ base::Result<std::unique_ptr<Segment>> Segment::copy_of(io::Disk& disk,
 
 base::Status Segment::take_place() {
     RETURN_IF_ERROR(disk_->rename(file_->path(), path(segment_name(base_))));
-    ASSIGN_OR_RETURN(file_, disk_->open(path(segment_name(base_)), io::Open::existing));
+    ASSIGN_OR_RETURN(file_,
+                     open_segment_file(*disk_, path(segment_name(base_)), io::Open::existing));
     return base::ok();
 }
 

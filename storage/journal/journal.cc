@@ -138,7 +138,9 @@ base::Result<bool> Journal::recover() {
     if (!loss.empty()) RETURN_IF_ERROR(place_.on_loss(loss));
     const journal::Newest& newest = found.newest;
     set_space(journal::Space(side, newest, place_.writer_id));
-    RETURN_IF_ERROR(rewrite(newest.side * side, newest.end));
+    // A power loss would destroy frames that are only cached, and hide all frames after them.
+    RETURN_IF_ERROR(journal::rewrite(*file_, newest.side * side, newest.end));
+    RETURN_IF_ERROR(file_->sync());
     if (space_.needed()) {
         if (volume_) RETURN_IF_ERROR(volume_->sync());
         RETURN_IF_ERROR(release());
@@ -151,19 +153,6 @@ std::string Journal::loss_in(const journal::Replayed& found) const {
     if (!journal_expected(place_)) return {};
     if (found.newest.header.number == 0) return "its journal has no valid frame";
     return file_->size() != bytes_ ? "its journal has the wrong size" : "";
-}
-
-/// If the last sync failed and the machine kept running, the newest frames may be only in the page
-/// cache. A power loss would destroy them, and hide all frames written after them.
-base::Status Journal::rewrite(uint64_t from, uint64_t size) {
-    base::Bytes piece(std::min(size, io_chunk_bytes));
-    for (uint64_t done = 0; done < size; done += piece.size()) {
-        piece.resize(std::min<uint64_t>(piece.size(), size - done));
-        ASSIGN_OR_RETURN(const size_t count, file_->read_at(from + done, piece));
-        if (count != piece.size()) return base::unavailable(file_->path() + ": ends too early");
-        RETURN_IF_ERROR(file_->write_at(from + done, piece));
-    }
-    return file_->sync();
 }
 
 /// The zeros are written rather than just allocated, so that overwriting them changes no metadata.
@@ -294,6 +283,8 @@ journal::Space::Place Journal::allocate(std::span<Sync> syncs, uint64_t bytes) {
     for (Sync& sync : syncs) {
         partitions_by_side_[space_.side()].insert(sync.tail_->id);
         unwritten_.add(sync.tail_->file->path(), sync.tail_->from, sync.tail_->to);
+        if (!sync.tail_->standing->revoked)
+            for (const auto& file : sync.files_) unsynced_.add(file);
         sync.frame_ = space_.newest();
     }
     if (unwritten_.has_chunks()) wants_write_behind_ = true;
@@ -359,19 +350,36 @@ base::Status Journal::write_back_now() {
     return done;
 }
 
+base::Status Journal::sync_journaled(const journal::JournaledFiles& unsynced,
+                                     const journal::WriteOut& unwritten) {
+    const auto is_urgent = [this] { return crowded_ || urgent_waiters_ > 0; };
+    const auto files = unsynced.to_sync_each();
+    if (!files) {
+        unwritten.run(*place_.logs.disk, is_urgent);
+        return volume_->sync();
+    }
+    for (const auto& file : *files) {
+        const auto sync = [&file] { return file->sync(); };
+        RETURN_IF_ERROR(is_urgent() ? sync() : journal::run_paced(sync));
+    }
+    return base::ok();
+}
+
 base::Status Journal::write_back() {
     const std::lock_guard volume_lock(volume_mutex_);
     uint64_t newest = 0;
     journal::WriteOut unwritten;
+    journal::JournaledFiles unsynced;
     {
         const std::lock_guard writing(mutex_);
-        RETURN_IF_ERROR(health_);
+        // After a failed sync, a replay must find an entry for each of the files.
+        RETURN_IF_ERROR(await_frame());
         newest = space_.newest();
         if (space_.written_back() >= newest) return base::ok();
         std::swap(unwritten, unwritten_);
+        std::swap(unsynced, unsynced_);
     }
-    unwritten.run(*place_.logs.disk, [this] { return crowded_ || urgent_waiters_ > 0; });
-    const auto done = volume_->sync();
+    const auto done = sync_journaled(unsynced, unwritten);
     const std::lock_guard writing(mutex_);
     if (done.ok()) {
         space_.set_written_back(newest);

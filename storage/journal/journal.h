@@ -11,6 +11,7 @@
 
 #include "base/ids.h"
 #include "io/disk.h"
+#include "storage/journal/journaled_files.h"
 #include "storage/journal/replay.h"
 #include "storage/journal/space.h"
 #include "storage/journal/write_out.h"
@@ -28,9 +29,9 @@ struct JournalLease {
 
 /// A preallocated file that collects the unsynced appends of all logs in a directory, so that one
 /// durable write makes them all durable. The segments hold the same bytes in the page
-/// cache. They are written out chunk by chunk, and later made durable with one syncfs, after which
-/// the journal's space is reused. That may be slow if the disk has much else to write, so while the
-/// journal is full, syncs run directly on the segments, as they would without it.
+/// cache. They are written out chunk by chunk, and later synced, each or with one syncfs, after
+/// which the journal's space is reused. That may be slow if the disk has much else to write, so
+/// while the journal is full, syncs run directly on the segments, as they would without it.
 ///
 /// The file is not needed while syncs are rare. No sync is accepted until prepare() has created it.
 ///
@@ -110,7 +111,6 @@ class Journal final : public SharedSync {
     base::Result<bool> recover();
     /// Why the file may lack synced frames; empty if it is complete.
     std::string loss_in(const journal::Replayed&) const;
-    base::Status rewrite(uint64_t from, uint64_t size);
     base::Status create();
     void undo_prepare();
     void set_space(const journal::Space&);
@@ -132,6 +132,7 @@ class Journal final : public SharedSync {
     base::Status release();
     base::Status switch_sides();
     base::Status sync_file();
+    base::Status sync_journaled(const journal::JournaledFiles&, const journal::WriteOut&);
     /// Records the first failure, after which nothing more is written.
     base::Status record_failure(const base::Status&);
 
@@ -160,7 +161,8 @@ class Journal final : public SharedSync {
     base::Status health_;
     /// The partitions that have entries on each side.
     std::array<absl::flat_hash_set<base::TopicPartition>, 2> partitions_by_side_;
-    journal::WriteOut unwritten_;  // ranges that no write-back or write-behind has taken
+    journal::WriteOut unwritten_;       // ranges that no write-back or write-behind has taken
+    journal::JournaledFiles unsynced_;  // files that no write-back has taken
 
     std::atomic<uint64_t> largest_tail_ = 0;  // 0: no file is ready, and no sync is accepted
     std::atomic<uint64_t> written_back_ = 0;

@@ -360,8 +360,12 @@ TEST_F(JournalTest, WritesBackInChunksUnlessACallerWaits) {
     const auto written = [&](auto write_back) {
         append_many(1);
         EXPECT_TRUE(share_sync());
+        log.reset();  // so that a syncfs is needed
         pieces.paths.clear();
         EXPECT_TRUE(write_back().ok());
+        open_log();
+        append_many(1);
+        share_sync();
         return pieces.paths;
     };
     EXPECT_EQ(written([&] { return journal->write_back(); }), std::vector{path(0)});
@@ -397,15 +401,21 @@ TEST_F(JournalTest, LargeSyncsBypassTheJournal) {
 
 TEST_F(JournalTest, WhenItIsFullSyncsGoToTheSegments) {
     start_with_a_synced_record();
-    const auto syncs_segment = [this] {
+    const auto journal_bytes = [this] {
+        base::Bytes bytes(2 * side_bytes);
+        EXPECT_TRUE((*disk->open("data/journal", io::Open::read_only))->read_at(0, bytes).ok());
+        return bytes;
+    };
+    const auto syncs_segment = [&] {
         append_many(1);
         auto taken = log->take_sync();
         EXPECT_TRUE(taken && journal->accepts(*taken));
-        disk->fail(io::MemoryDisk::Operation::sync, 1, 1, ".log");
-        const bool failed = !journal->run({&*taken, 1}).ok();
-        disk->heal();
+        const auto frames = journal_bytes();
+        const uint64_t syncs_before = syncs();
+        EXPECT_TRUE(journal->run({&*taken, 1}).ok());
+        EXPECT_GT(syncs(), syncs_before);
         log->synced(*taken, base::ok());
-        return failed;
+        return journal_bytes() == frames;
     };
     EXPECT_FALSE(syncs_segment());
     EXPECT_FALSE(journal->is_crowded());

@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <array>
 #include <limits>
 #include <map>
@@ -25,7 +26,7 @@ struct Side {
 };
 
 using Sides = std::array<Side, 2>;
-/// The entries of each partition, in the order written.
+/// The entries of each partition, in the order written. Those that were voided have `forget` set.
 using Entries = std::map<base::TopicPartition, std::vector<Entry>>;
 
 /// Stops at the first frame that is torn, or left over from the side's previous use.
@@ -116,6 +117,15 @@ bool lost_last_frame(const Sides& sides, const Newest& newest) {
     return false;
 }
 
+/// They still name the segments that a write-back may have synced.
+void void_all(std::vector<Entry>& entries) {
+    for (Entry& entry : entries) entry.forget = true;
+}
+
+bool has_records(const std::vector<Entry>& entries) {
+    return !entries.empty() && !entries.back().forget;
+}
+
 base::Result<Entries> needed_entries(const Sides& sides, const Newest& newest) {
     Entries out;
     uint64_t next = newest.header.oldest;
@@ -124,7 +134,7 @@ base::Result<Entries> needed_entries(const Sides& sides, const Newest& newest) {
             if (frame.header.number != next) continue;
             ++next;
             for (const Entry& entry : frame.entries) {
-                if (entry.forget) out.erase(entry.id);
+                if (entry.forget) void_all(out[entry.id]);
                 else out[entry.id].push_back(entry);
             }
         }
@@ -145,10 +155,15 @@ base::Result<bool> write_entries(const Logs& logs, const std::string& directory,
                                  bool sync_each) {
     bool whole = true;
     std::unique_ptr<io::File> file;
-    const auto sync_if_needed = [&] {
+    uint64_t covered_bytes = 0;  // of `file`: by the recovery point, or by entries
+    const auto finish_file = [&] {
+        if (!file) return base::ok();
+        // The journal's write-back may have consumed an error that also concerned the rest.
+        RETURN_IF_ERROR(
+            rewrite(*file, covered_bytes, file->size() - std::min(file->size(), covered_bytes)));
         // A sync of the log directory's file system does not cover a link to another one.
         const bool covered =
-            !file || (!sync_each && logs.disk->same_volume(parent_of(directory), file->path()));
+            !sync_each && logs.disk->same_volume(parent_of(directory), file->path());
         return covered ? base::ok() : file->sync();
     };
     for (const Entry& entry : entries) {
@@ -157,19 +172,22 @@ base::Result<bool> write_entries(const Logs& logs, const std::string& directory,
         if (entry.segment < row.recovery.segment) continue;
         const std::string path = directory + "/" + segment_name(entry.segment);
         if (!file || file->path() != path) {
-            RETURN_IF_ERROR(sync_if_needed());
+            RETURN_IF_ERROR(finish_file());
             file.reset();
+            covered_bytes = entry.segment == row.recovery.segment ? row.recovery.position : 0;
             if (logs.disk->exists(path)) {
                 ASSIGN_OR_RETURN(file, logs.disk->open(path, io::Open::existing));
             }
         }
+        if (entry.forget) continue;
         if (file && file->size() >= entry.position) {
             RETURN_IF_ERROR(file->write_at(entry.position, entry.bytes));
+            covered_bytes = std::max(covered_bytes, entry.position + entry.bytes.size());
         } else if (end_of(entry.bytes) > row.start) {
             whole = false;  // below the log start, retention has removed the file
         }
     }
-    RETURN_IF_ERROR(sync_if_needed());
+    RETURN_IF_ERROR(finish_file());
     return whole;
 }
 
@@ -180,8 +198,9 @@ constexpr SyncedMark unreachable_mark{.offset = std::numeric_limits<base::Offset
 base::Status restore(const Logs& logs, const base::TopicPartition& id,
                      const std::vector<Entry>& entries, bool sync_each) {
     const std::string directory = logs.directory_of(id);
-    if (!logs.disk->exists(directory)) return base::ok();  // deleted
+    if (entries.empty() || !logs.disk->exists(directory)) return base::ok();  // deleted
     ASSIGN_OR_RETURN(const auto text, logs.store->get(checkpoint_key(id)));
+    if (!text && !has_records(entries)) return base::ok();
     if (!text) return base::data_loss(directory + " has records in the journal, but no checkpoint");
     auto row = Checkpoint::parse(*text);
     if (absl::IsDataLoss(row.status())) return base::ok();  // its log is not opened either
@@ -200,6 +219,18 @@ base::Status restore(const Logs& logs, const base::TopicPartition& id,
 
 }  // namespace
 
+base::Status rewrite(io::File& file, uint64_t from, uint64_t size) {
+    constexpr uint64_t max_piece_bytes = uint64_t{1} << 20;
+    base::Bytes piece(std::min(size, max_piece_bytes));
+    for (uint64_t done = 0; done < size; done += piece.size()) {
+        piece.resize(std::min<uint64_t>(piece.size(), size - done));
+        ASSIGN_OR_RETURN(const size_t count, file.read_at(from + done, piece));
+        if (count != piece.size()) return base::unavailable(file.path() + ": ends too early");
+        RETURN_IF_ERROR(file.write_at(from + done, piece));
+    }
+    return base::ok();
+}
+
 base::Result<Replayed> replay(io::File& journal, uint64_t side_bytes, const Logs& logs,
                               bool sync_each) {
     ASSIGN_OR_RETURN(Sides sides, read_sides(journal, side_bytes));
@@ -213,9 +244,11 @@ base::Result<Replayed> replay(io::File& journal, uint64_t side_bytes, const Logs
     ASSIGN_OR_RETURN(const Entries entries, needed_entries(sides, newest));
     for (const auto& [id, partition_entries] : entries)
         RETURN_IF_ERROR(restore(logs, id, partition_entries, sync_each));
-    if (!entries.empty())
+    const auto restored =
+        std::ranges::count_if(entries, [](const auto& row) { return has_records(row.second); });
+    if (restored > 0)
         spdlog::info("{}: restored the unsynced records of {} partitions", journal.path(),
-                     entries.size());
+                     restored);
     return out;
 }
 

@@ -26,4 +26,8 @@ struct Replayed {
 /// segments lack the data before its entries can't be opened again until it is deleted.
 base::Result<Replayed> replay(io::File& journal, uint64_t side_bytes, const Logs&, bool sync_each);
 
+/// Writes the bytes again, so that the next sync covers them. If a sync has failed and the machine
+/// kept running, they may be only in the page cache, which takes them for written.
+base::Status rewrite(io::File&, uint64_t from, uint64_t size);
+
 }  // namespace storage::journal

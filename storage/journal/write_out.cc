@@ -7,11 +7,14 @@
 
 namespace storage::journal {
 
-namespace {
-
-constexpr std::chrono::milliseconds max_write_pause{10};
-
-}  // namespace
+base::Status run_paced(const std::function<base::Status()>& step) {
+    using Clock = std::chrono::steady_clock;
+    constexpr std::chrono::milliseconds max_pause{10};
+    const auto start = Clock::now();
+    auto status = step();
+    std::this_thread::sleep_for(std::min<Clock::duration>((Clock::now() - start) * 2, max_pause));
+    return status;
+}
 
 void WriteOut::add(const std::string& path, uint64_t from, uint64_t to) {
     Range& range = files_.try_emplace(path, from, from).first->second;
@@ -32,27 +35,25 @@ WriteOut WriteOut::take_chunks() {
 }
 
 void WriteOut::run(io::Disk& disk, const std::function<bool()>& urgent) const {
-    write(disk, urgent, 2);  // takes a third of the disk's time
+    write(disk, urgent, true);
 }
 
 void WriteOut::run_without_pauses(io::Disk& disk) const {
     write(
-        disk, [] { return false; }, 0);
+        disk, [] { return false; }, false);
 }
 
-void WriteOut::write(io::Disk& disk, const std::function<bool()>& urgent, int pause_factor) const {
-    using Clock = std::chrono::steady_clock;
+void WriteOut::write(io::Disk& disk, const std::function<bool()>& urgent, bool pauses) const {
     for (const auto& [path, range] : files_) {
         if (urgent()) return;
         // A failure is reported once per descriptor, so this must not use the log's own.
         const auto file = disk.open(path, io::Open::read_only);
         if (!file.ok()) continue;  // it was removed, or there are too few descriptors
         for (uint64_t at = range.from; at < range.to && !urgent(); at += chunk_bytes) {
-            const auto start = Clock::now();
-            (*file)->write_back(at, std::min(chunk_bytes, range.to - at)).IgnoreError();
-            const auto elapsed = Clock::now() - start;
-            std::this_thread::sleep_for(
-                std::min<Clock::duration>(elapsed * pause_factor, max_write_pause));
+            const auto step = [&] {
+                return (*file)->write_back(at, std::min(chunk_bytes, range.to - at));
+            };
+            (pauses ? run_paced(step) : step()).IgnoreError();
         }
     }
 }

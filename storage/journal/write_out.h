@@ -10,6 +10,9 @@
 
 namespace storage::journal {
 
+/// Runs a step of disk work, and then sleeps so that the work takes a third of the disk's time.
+base::Status run_paced(const std::function<base::Status()>& step);
+
 /// Writes the segments' dirty pages one small chunk at a time. Flushing them in one go would stall
 /// the journal's syncs until the disk is done. Write errors are left for a later sync to report.
 class WriteOut {
@@ -35,7 +38,7 @@ class WriteOut {
         bool is_large() const { return to - from >= chunk_bytes; }
     };
 
-    void write(io::Disk&, const std::function<bool()>& urgent, int pause_factor) const;
+    void write(io::Disk&, const std::function<bool()>& urgent, bool pauses) const;
 
     absl::flat_hash_map<std::string, Range> files_;  // by path
     std::vector<std::string> large_;                 // the paths whose range is large

@@ -313,7 +313,10 @@ void LogSim::full_disk() {
     const int tries = 1 + static_cast<int>(below(3));
     for (int i = 0; i < tries && log_->health().ok() && failure_.empty(); ++i) append();
     disk_->heal();
-    if (!log_->health().ok()) fail("a full disk fenced the log: " + base::message(log_->health()));
+    // A segment reports an earlier failed sync again.
+    const bool has_failed_sync = journal_failed_ || (sync_outcome_ && !sync_outcome_->ok());
+    if (!log_->health().ok() && !has_failed_sync)
+        fail("a full disk fenced the log: " + base::message(log_->health()));
 }
 
 /// What needs a descriptor is refused, and all goes on afterwards as if it had not been asked for.
