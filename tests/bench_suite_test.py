@@ -22,7 +22,8 @@ def rounds(system, load, *figures):
 def result(*samples_, **more):
     return {"machine": {"cores": 2, "cpu": "a CPU", "memory_gb": 8, "kernel": "6.1"}, "heap": "1G", "quick": False,
             "versions": {MOLDAU: "1", KAFKA: "4"}, "rounds": 3, "step_seconds": 4, "failed": [], "warm_ups": [],
-            "sections": {"events": {"seconds": 60, "steal_percent": 2}}, "samples": list(samples_)} | more
+            "sections": dict.fromkeys(page.PARTS, {"seconds": 60, "steal_percent": 2}),
+            "samples": list(samples_)} | more
 
 
 def text(run):
@@ -34,6 +35,13 @@ def text(run):
     (step(p50=180, growth_ms=120), False), (step(p50=900, growth_ms=-50), False)])
 def test_a_system_keeps_up_unless_its_queue_grows(figures, expected):
     assert rules.keeps_up(figures) == expected
+
+
+def test_like_is_compared_with_like():
+    run = result(*rounds(MOLDAU, "synced limit", {"highest_rate": 20_000}),
+                 *rounds(KAFKA, "synced limit", {"highest_rate": 5000}),
+                 *rounds(KAFKA, "cached limit", {"highest_rate": 30_000}))
+    assert "| synced: most records/s at p99 ≤ 50 ms | 20,000 | 5,000 | 4.00 | Moldau |" in text(run)
 
 
 def test_the_highest_rate_needs_a_low_p99():

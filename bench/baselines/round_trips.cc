@@ -39,6 +39,12 @@ void RoundTrips::end() {
     due_ += schedule_.interval;
 }
 
+size_t RoundTrips::due_count() const {
+    if (!schedule_.is_open_loop || completed_ < warm_up_round_trips) return 1;
+    const int64_t due = 1 + (Clock::now() - due_) / schedule_.interval;
+    return static_cast<size_t>(std::min(due, total_ - completed_));
+}
+
 RoundTrips::Figures RoundTrips::figures() const {
     const std::chrono::duration<double> elapsed = Clock::now() - warm_up_end_;
     Usage used;

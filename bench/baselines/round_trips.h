@@ -1,6 +1,7 @@
 #pragma once
 #include <sys/types.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -54,11 +55,21 @@ class RoundTrips {
     /// Runs all round trips on this thread.
     template <class RoundTrip>
     void run(RoundTrip round_trip) {
+        run_joined(1, [&](size_t) { round_trip(); });
+    }
+    /// In an open loop one round trip stands for all that are due, up to `max_count`.
+    template <class RoundTrip>
+    void run_joined(size_t max_count, RoundTrip round_trip) {
         while (!done()) {
             std::this_thread::sleep_until(due_);
+            const size_t count = std::min(max_count, due_count());
             begin();
-            round_trip();
+            round_trip(count);
             end();
+            for (size_t i = 1; i < count; ++i) {
+                begin();
+                end();
+            }
         }
     }
 
@@ -72,6 +83,7 @@ class RoundTrips {
     };
     using UsageByThread = std::map<std::string, Usage>;
 
+    size_t due_count() const;
     UsageByThread read_usage() const;
 
     const Schedule schedule_;

@@ -7,9 +7,11 @@
 //     moldau_small_pipeline FOLDER SECONDS [sync [RECORDS_PER_SECOND]]
 //
 // With a rate, the client sends the records of 5 ms as one batch, like a producer with the default
-// linger, and latency counts from when the batch was due.
+// linger, and latency counts from when the batch was due. Overdue batches are sent and synced
+// together.
 #include <fcntl.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <cstdlib>
@@ -26,7 +28,7 @@
 namespace bench {
 namespace {
 
-using Batch = std::vector<char>;
+using Batch = std::vector<char>;  // its first byte is the number of batches that were joined in it
 using Ack = std::array<char, ack_bytes>;
 
 struct Load {
@@ -87,13 +89,34 @@ class Replica {
 
     void append(const Batch& batch) {
         write_all(log_.fd(), batch.data(), batch.size());
-        if (journal_) journal_->write_and_sync(batch);
+        size_ += static_cast<off_t>(batch.size());
+        if (!journal_) return;
+        journal_->write_and_sync(batch);
+        write_behind();
     }
 
   private:
+    /// Otherwise the kernel writes a gigabyte at once, and the syncs wait for seconds.
+    void write_behind() {
+        constexpr off_t chunk_bytes = 128 << 10;
+        const off_t bytes = (size_ - written_) / chunk_bytes * chunk_bytes;
+        if (bytes == 0) return;
+        check(sync_file_range(log_.fd(), written_, bytes, SYNC_FILE_RANGE_WRITE), "write-behind");
+        written_ += bytes;
+    }
+
     ScratchFile log_;
+    off_t size_ = 0;
+    off_t written_ = 0;
     std::optional<Journal> journal_;
 };
+
+bool read_batches(int fd, size_t bytes_each, Batch& batch) {
+    batch.resize(bytes_each);
+    if (!read_chunk(fd, batch)) return false;
+    batch.resize(bytes_each * static_cast<size_t>(batch.front()));
+    return read_chunk(fd, std::span(batch).subspan(bytes_each));
+}
 
 void await_ack(int fd) {
     Ack ack;
@@ -109,7 +132,7 @@ void serve(int listener, const std::vector<int>& follower_listeners, const std::
     for (const int follower : follower_listeners) followers.push_back(connect_to(follower));
     Replica replica(path, load.sync);
     constexpr Ack ack{};
-    for (Batch batch(load.bytes); read_chunk(sender, batch);) {
+    for (Batch batch; read_batches(sender, load.bytes, batch);) {
         for (const int fd : followers) write_all(fd, batch.data(), batch.size());
         replica.append(batch);
         for (const int fd : followers) await_ack(fd);
@@ -120,10 +143,12 @@ void serve(int listener, const std::vector<int>& follower_listeners, const std::
 RoundTrips::Figures produce(int listener, double seconds, const Load& load,
                             std::vector<pid_t> servers) {
     const int leader = connect_to(listener);
-    const Batch batch(load.bytes, 'x');
+    const size_t max_joined = std::clamp<size_t>((4 << 20) / load.bytes, 1, 100);
+    Batch batch(load.bytes * max_joined, 'x');
     RoundTrips round_trips(seconds, std::move(servers), load.schedule);
-    round_trips.run([&] {
-        write_all(leader, batch.data(), batch.size());
+    round_trips.run_joined(max_joined, [&](size_t count) {
+        batch.front() = static_cast<char>(count);
+        write_all(leader, batch.data(), load.bytes * count);
         await_ack(leader);
     });
     const RoundTrips::Figures figures = round_trips.figures();

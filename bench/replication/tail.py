@@ -1,4 +1,4 @@
-"""Measures the tail latency of small keyed records on three nodes: synced, cached, and beside other work.
+"""Measures the tail latency of small keyed records on three nodes: synced, cached, as deployed, and beside moves.
 
     ./dev bench tail [--quick] [--only CASE]... [--rounds N] [--program FILE]
 
@@ -16,21 +16,28 @@ import pathlib
 import subprocess
 import sys
 import types
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from bench.common import arguments
 from bench.common.report import markdown_table, spread
 from bench.common.results import machine, progress, write_json
 from bench.replication.moving_replicas import MovingReplicas
+from bench.security.secured import Security
 from bench.suite.cluster import PARTITIONS, Cluster
 from bench.suite.generators import Figures, JavaGenerator, Step
+from tests.harness import folders
 from tests.harness.nodes import ALL, Moldau
+from tests.harness.paths import ROOT
 from tests.harness.ports import http_port
 from tests.programs import java
 from tests.support.web import Metrics
 
 PORT = 22590
-SECONDS, QUICK_SECONDS, WARM_UP_SECONDS, CLIENT_WARM_UP_SECONDS = 20, 3, 3, 30
+SECONDS, QUICK_SECONDS, WARM_UP_SECONDS = 20, 3, 3
+# The JVM discards compiled code at the end of its first loads, so one long load would not warm it up.
+CLIENT_WARM_UP_SECONDS = (8, 8, 8, 8, 8)
+WITHOUT_IO_URING = (sys.executable, str(ROOT / "bench/common/without_io_uring.py"))
 STAGES = ("queue", "append", "sync", "followers", "response")
 BARE = "bare"
 
@@ -42,10 +49,13 @@ class Case(NamedTuple):
     partitions: int = PARTITIONS
     settings: str = ""
     moves_replicas: bool = False
+    has_io_uring: bool = True
+    is_secured: bool = False
 
 
 CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=true\n"), BARE: Case(20_000, 1),
-         "moves": Case(20_000, moves_replicas=True),
+         "moves": Case(20_000, moves_replicas=True), "no-io-uring": Case(20_000, has_io_uring=False),
+         "secured": Case(20_000, is_secured=True),
          "few-partitions": Case(5000), "many-partitions": Case(5000, 1000)}
 
 
@@ -66,21 +76,26 @@ def stage_p99_ms(buckets: Buckets) -> Figures:
 
 
 def measure_bare(case: Case, options: argparse.Namespace) -> Figures:
-    os.sync()  # or its syncs wait while the previous cluster's files are freed
+    folders.wait_for_removals(options.build / "bench")
+    os.sync()
     command = [options.build / "moldau_small_pipeline", options.build / "bench", options.seconds, "sync", case.rate]
     return dict(json.loads(subprocess.check_output(list(map(str, command)))))
 
 
 def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -> Figures:
     with MonitoredNodes(options.program, options.build / "bench/tail", PORT) as nodes:
+        nodes.launcher = () if case.has_io_uring else WITHOUT_IO_URING
+        if case.is_secured:
+            nodes.security = Security(options.program, options.build / "bench/tail-keys")
         nodes.settle()
         cluster = Cluster(nodes)
         cluster.start(case.settings)
         if case.partitions != PARTITIONS:
             cluster.create_topics(case.partitions)
         moves = MovingReplicas(nodes, options.build / "moldau_load") if case.moves_replicas else None
-        is_new_client = generator.process is None and not options.quick
-        generator.events(case.rate, Step(cluster, CLIENT_WARM_UP_SECONDS if is_new_client else WARM_UP_SECONDS, None))
+        needs_warm_up = (generator.process is None or case.is_secured) and not options.quick
+        for seconds in CLIENT_WARM_UP_SECONDS if needs_warm_up else (WARM_UP_SECONDS,):
+            generator.events(case.rate, Step(cluster, seconds, None))
         before = stage_buckets()
         with contextlib.ExitStack() as stack:
             moved: Figures = stack.enter_context(moves.running()) if moves else {}
@@ -89,6 +104,11 @@ def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -
 
 
 class MonitoredNodes(Moldau):
+    launcher: Sequence[str] = ()
+
+    def command(self, node: int) -> list[str]:
+        return [*self.launcher, *super().command(node)]
+
     def default_properties(self, node: int) -> str:
         return f"{super().default_properties(node)}http.listener=127.0.0.1:{http_port(self.port(node))}\n"
 
@@ -101,10 +121,10 @@ def table(results: dict[str, list[Figures]]) -> str:
         return spread(values) if values else ""
 
     return markdown_table(
-        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", "Moved, MB/s",
+        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", "Cores", "Moved, MB/s",
          *(f"{stage}: p99 below" for stage in STAGES)],
         ([name, f"{CASES[name].rate:,}", f"{CASES[name].partitions:,}",
-          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", "moved_mb_per_s", *STAGES))]
+          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", "cores", "moved_mb_per_s", *STAGES))]
          for name, rounds in results.items()))
 
 

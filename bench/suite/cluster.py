@@ -79,14 +79,14 @@ class Cluster:
             until(lambda: client.delete_topics(list(self.topics)), f"{self.name}: deleting topics", pause=0.1)
         self.topics = {}
 
-    def set_segment_bytes(self, size: int) -> None:
+    def set_topic_config(self, name: str, value: object) -> None:
         (topic,) = self.topics
         request = Body("IncrementalAlterConfigs", 0).i32(1).i8(TOPIC_RESOURCE).string(topic).i32(1)
         with contextlib.closing(self.nodes.client(0)) as client:
-            response = client.call(request.string("segment.bytes").i8(0).string(str(size)).i8(0))
+            response = client.call(request.string(name).i8(0).string(str(value)).i8(0))
         response.i32(), response.i32()
         if (error := response.i16()) != NONE:
-            raise RuntimeError(f"{self.name}: setting segment.bytes failed with error {error}")
+            raise RuntimeError(f"{self.name}: setting {name} failed with error {error}")
 
     def cpu_seconds(self) -> float:
         self.nodes.check()

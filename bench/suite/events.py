@@ -3,6 +3,7 @@
 import functools
 import statistics
 import time
+from collections.abc import Sequence
 
 from bench.common.report import KAFKA
 from bench.common.results import progress
@@ -42,15 +43,16 @@ def rewarm(session: Session, cluster: Cluster, client: str, warm: Figures) -> No
             return
 
 
-def climb(session: Session, cluster: Cluster, client: str, round_: int) -> None:
-    """Raises the rate until the system no longer keeps up."""
-    steps = []
-    for rate in session.options.rate or RATES:
+def climb(session: Session, cluster: Cluster, client: str, round_: int, load: str = "",
+          rates: Sequence[int] = RATES) -> None:
+    """Raises the rate until the system no longer keeps up. `load` names the samples; by default the client does."""
+    steps, load = [], load or client
+    for rate in session.options.rate or rates:
         figures = session.measure(cluster, events(session, client, rate))
-        steps.append(session.record(cluster.name, client, figures, round=round_, rate=rate))
+        steps.append(session.record(cluster.name, load, figures, round=round_, rate=rate))
         if rate >= TABLE_RATES[-1] and not rules.keeps_up(figures):
             break
-    session.record(cluster.name, f"{client} limit", {"highest_rate": rules.highest_rate(steps)}, round=round_)
+    session.record(cluster.name, f"{load} limit", {"highest_rate": rules.highest_rate(steps)}, round=round_)
 
 
 def measure_events(session: Session) -> None:

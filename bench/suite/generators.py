@@ -56,6 +56,9 @@ class JavaGenerator:
     def events(self, rate: int, step: Step) -> Figures:
         return self.run(step, "produce", rate)
 
+    def end_to_end(self, rate: int, step: Step) -> Figures:
+        return self.run(step, "deliver", rate)
+
     def transactions(self, producers: int, step: Step) -> Figures:
         figures = self.run(step, "transact", producers)
         return figures | {"cpu_ms": 1000 * figures["cores"] / max(1, figures["transactions_per_s"])}
@@ -63,9 +66,10 @@ class JavaGenerator:
     def run(self, step: Step, *command: object) -> Figures:
         if not self.process:
             self.process = java.start(self.log, "moldau.Load", jvm=JVM, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        security = step.cluster.nodes.security
         try:
             print(step.cluster.nodes.addresses(), ",".join(step.cluster.topics), LEAD_IN_SECONDS, step.seconds,
-                  *command, file=self.process.stdin, flush=True)
+                  *command, *([security.login.path] if security else []), file=self.process.stdin, flush=True)
             self.read_line()
             return step.sample(self.process.pid) | dict(json.loads(self.read_line()))
         except BaseException:

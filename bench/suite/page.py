@@ -29,6 +29,12 @@ PARTS = {
         f"{rules.MAX_P50_MS} ms (with the Java producer: and still grows, or exceeds "
         f"{rules.MAX_STEADY_P50_MS} ms). The highest rate is one of the picture's steps.",
         functools.partial(tables.comparison_table, tables.event_rows)),
+    "durability": Part(
+        "Like with like",
+        "The Java producer sends the same events. Not synced is Kafka's default, and `write.caching=true` in Moldau. "
+        "Synced is Moldau's default, and `flush.messages=1` in Kafka. End to end lasts from when a record was due "
+        "until a Java consumer has it.",
+        functools.partial(tables.comparison_table, tables.durability_rows)),
     "partitions": Part(
         "Thousands of partitions",
         "The Java producer sends half of each system's own highest rate, to topics of at most 1,000 partitions. Each "
@@ -147,5 +153,5 @@ def page(result: Result) -> str:
     intro = (f"`./dev bench` wrote this page and its [raw results](../{RAW_RESULTS}) in one run of {minutes:.0f} "
              "minutes. [Performance](performance.md) explains the bottlenecks, and lists the other benchmarks.")
     blocks = ["# Benchmarks", trial, wrap(intro), "\n".join(map(wrap, setup(result))), wrap(summary(result)),
-              *(part(result, name, picture=name == "events") for name in PARTS)]
+              *(part(result, name, picture=name == "events") for name in PARTS if name in result["sections"])]
     return "\n\n".join(filter(None, blocks)) + "\n"

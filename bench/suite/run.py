@@ -3,7 +3,7 @@
     ./dev bench [--only SECTION]... [--system moldau|kafka] [--program FILE] [--quick] [-o json]
     ./dev bench --render [FILE]
 
-A whole run takes at most 33 minutes and 30 GB of disk, and needs the machine to itself. A run that is narrowed or
+A whole run takes at most 45 minutes and 30 GB of disk, and needs the machine to itself. A run that is narrowed or
 shortened by any option prints its tables, and leaves the page alone. Every run saves its results to
 BUILD/bench/benchmarks.json after each section. Exit code 1 if a measurement failed; the others are kept.
 """
@@ -17,7 +17,7 @@ from collections.abc import Callable
 
 from bench.common import arguments
 from bench.common.results import progress, write_json
-from bench.suite import events, page, sections
+from bench.suite import durability, events, page, sections
 from bench.suite.samples import CLIENTS, Result
 from bench.suite.session import Session
 from bench.suite.time_limit import finishes_within
@@ -26,9 +26,10 @@ from tests.harness.paths import ROOT
 from tests.programs import java
 
 # In the order in which they run, with their time limits in seconds. A section may use what earlier ones left over.
-# The first four share their clusters. The last one's waits are the least predictable, and adapt to the time left.
+# The first five share their clusters. The last one's waits are the least predictable, and adapt to the time left.
 SECTIONS: dict[str, tuple[Callable[[Session], None], int]] = {
     "events": (events.measure_events, 960),
+    "durability": (durability.measure_durability, 720),
     "large": (sections.measure_large_batches, 180),
     "transactions": (sections.measure_transactions, 180),
     "failover": (sections.measure_failover, 120),

@@ -10,6 +10,8 @@ from bench.suite import rules
 BARE = "bare pipeline"
 CLIENTS = {"java": "Java producer", "librdkafka": "librdkafka"}
 TABLE_RATES = (1000, 5000)
+DURABILITIES = {"cached": "not synced", "synced": "synced"}
+END_TO_END_RATE = 5000
 MANY_PARTITIONS = (1000, 10_000)
 BEHIND = "does not keep up"
 

@@ -73,10 +73,10 @@ class Session:
     def prime(self, cluster: Cluster) -> None:
         """Shows the JVMs both clients, full batches, segment rolls and retention before they compile. A path that is
         first taken later discards compiled code."""
-        cluster.set_segment_bytes(PRIMING_SEGMENT_BYTES)
+        cluster.set_topic_config("segment.bytes", PRIMING_SEGMENT_BYTES)
         for generator, rate in ((self.java, 20_000), (self.native, 5000), (self.java, 20_000)):
             self.measure(cluster, functools.partial(generator.events, rate))
-        cluster.set_segment_bytes(SEGMENT_BYTES)
+        cluster.set_topic_config("segment.bytes", SEGMENT_BYTES)
 
     def stop_clusters(self) -> None:
         """Keeps their files until close(), because removing them would disturb the next measurement."""

@@ -9,6 +9,8 @@ from bench.suite.cluster import PARTITIONS
 from bench.suite.samples import (
     BARE,
     CLIENTS,
+    DURABILITIES,
+    END_TO_END_RATE,
     MANY_PARTITIONS,
     TABLE_RATES,
     Result,
@@ -59,6 +61,15 @@ def event_rows(result: Result) -> Iterator[Comparison]:
             yield compare(result, f"{name}, {rate:,}/s: brokers' CPU, cores", client, "cores", rate=rate)
 
 
+def durability_rows(result: Result) -> Iterator[Comparison]:
+    for durability, name in DURABILITIES.items():
+        yield compare(result, f"{name}: most records/s at p99 ≤ {rules.MAX_P99_MS} ms", f"{durability} limit",
+                      "highest_rate", True)
+        for percentile in ("p50", "p99"):
+            yield compare(result, f"{name}, {END_TO_END_RATE:,}/s: end to end, {percentile}, ms",
+                          f"{durability} end to end", f"{percentile}_ms")
+
+
 def large_rows(result: Result) -> Iterator[Comparison]:
     yield compare(result, "large batches, librdkafka: MB/s", "large librdkafka", "mb_per_s", True)
     yield compare(result, "large batches, librdkafka: brokers' CPU, s/GB", "large librdkafka", "cpu_s_per_gb")
@@ -81,7 +92,8 @@ def failover_rows(result: Result) -> Iterator[Comparison]:
 
 
 def comparisons(result: Result) -> list[Comparison]:
-    return [row for rows in (event_rows, large_rows, transaction_rows, failover_rows) for row in rows(result)]
+    sections = (event_rows, durability_rows, large_rows, transaction_rows, failover_rows)
+    return [row for rows in sections for row in rows(result)]
 
 
 def comparison_table(rows: Callable[[Result], Iterator[Comparison]], result: Result) -> str:

@@ -24,7 +24,8 @@ class Login:
     """TLS and SCRAM, with the client.properties that `moldau local start --secure` writes."""
 
     def __init__(self, properties):
-        lines = pathlib.Path(properties).read_text(encoding="utf-8").splitlines()
+        self.path = pathlib.Path(properties)
+        lines = self.path.read_text(encoding="utf-8").splitlines()
         self.settings = dict(line.split("=", 1) for line in lines if "=" in line and line[0] != "#")
         jaas = self.settings["sasl.jaas.config"]
         self.user, self.password = (re.search(rf'\b{name}="([^"]*)"', jaas)[1] for name in ("username", "password"))

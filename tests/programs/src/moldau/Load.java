@@ -1,7 +1,12 @@
 package moldau;
 
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,9 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
@@ -24,9 +34,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * input is a load:
  *
  * <pre>
- * BOOTSTRAP TOPIC[,TOPIC...] LEAD_IN_SECONDS SECONDS produce RECORDS_PER_SECOND
- * BOOTSTRAP TOPIC LEAD_IN_SECONDS SECONDS transact PRODUCERS
+ * BOOTSTRAP TOPIC[,TOPIC...] LEAD_IN_SECONDS SECONDS produce|deliver RECORDS_PER_SECOND [CLIENT_PROPERTIES]
+ * BOOTSTRAP TOPIC LEAD_IN_SECONDS SECONDS transact PRODUCERS [CLIENT_PROPERTIES]
  * </pre>
+ *
+ * <p>"produce" measures the time until a record is acknowledged, and "deliver" until a consumer has it.
  *
  * <p>The program prints "started" when the lead-in begins, and one line of JSON when the load has ended.
  */
@@ -41,12 +53,19 @@ public final class Load {
     private final String[] topics;
     private final double leadInSeconds;
     private final double seconds;
+    private final int id = ThreadLocalRandom.current().nextInt();
+    private final Properties clientSettings = new Properties();
 
-    private Load(String[] words) {
+    private Load(String[] words) throws IOException {
         bootstrap = words[0];
         topics = words[1].split(",");
         leadInSeconds = Double.parseDouble(words[2]);
         seconds = Double.parseDouble(words[3]);
+        if (words.length > 6) {
+            try (Reader file = Files.newBufferedReader(Path.of(words[6]))) {
+                clientSettings.load(file);
+            }
+        }
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -56,22 +75,33 @@ public final class Load {
         });
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
-            String[] words = line.split(" ");
+            String[] words = line.split(" ", 7);
             Load load = new Load(words);
             int amount = Integer.parseInt(words[5]);
-            System.out.println(words[4].equals("produce") ? load.produce(amount) : load.transact(amount));
+            System.out.println(switch (words[4]) {
+                case "produce" -> load.produce(amount, false);
+                case "deliver" -> load.produce(amount, true);
+                default -> load.transact(amount);
+            });
         }
     }
 
     /** Open loop: latency counts from when a record was due, so a stall is charged for every record that it delays. */
-    private String produce(int rate) throws InterruptedException {
+    private String produce(int rate, boolean isEndToEnd) throws InterruptedException {
         // Every open batch reserves batch.size, so the default buffer is too small for thousands of partitions.
         KafkaProducer<byte[], byte[]> producer = open("buffer.memory", "268435456", "max.block.ms", "2000");
         connect(producer);
         long[] latencies = new long[(int) (rate * (leadInSeconds + seconds))];
         Arrays.fill(latencies, UNACKNOWLEDGED);
+        KafkaConsumer<byte[], byte[]> consumer = isEndToEnd ? openAtEnd() : null;
         long start = start();
         long deadline = start + nanoseconds(leadInSeconds + seconds) + DRAIN_TIMEOUT;
+        IntConsumer complete =
+            index -> latencies[index] = System.nanoTime() - start - nanoseconds((double) index / rate);
+        Thread reader = new Thread(() -> consume(consumer, latencies.length, deadline, complete));
+        if (isEndToEnd) {
+            reader.start();
+        }
         for (int i = 0; i < latencies.length && System.nanoTime() < deadline; i++) {
             int index = i;
             long due = start + nanoseconds((double) i / rate);
@@ -79,14 +109,40 @@ public final class Load {
             for (long early = due - System.nanoTime(); early > 0; early = due - System.nanoTime()) {
                 LockSupport.parkNanos(Math.max(early, MILLISECOND / 2));
             }
-            producer.send(record(topics[i % topics.length]), (metadata, error) -> {
-                if (error == null) {
-                    latencies[index] = System.nanoTime() - due;
+            producer.send(record(topics[i % topics.length], index), (metadata, error) -> {
+                if (error == null && !isEndToEnd) {
+                    complete.accept(index);
                 }
             });
         }
         producer.close(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+        reader.join();
         return summarize(Arrays.copyOfRange(latencies, (int) (rate * leadInSeconds), latencies.length));
+    }
+
+    private KafkaConsumer<byte[], byte[]> openAtEnd() {
+        KafkaConsumer<byte[], byte[]> consumer =
+            new KafkaConsumer<>(settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        consumer.assign(Arrays.stream(topics).flatMap(topic -> consumer.partitionsFor(topic).stream())
+            .map(info -> new TopicPartition(info.topic(), info.partition())).toList());
+        consumer.seekToEnd(consumer.assignment());
+        consumer.assignment().forEach(consumer::position);
+        return consumer;
+    }
+
+    /** Reports the index of each record. It skips those that an earlier, overloaded run has left in flight. */
+    private void consume(KafkaConsumer<byte[], byte[]> consumer, int count, long deadline, IntConsumer complete) {
+        try (consumer) {
+            for (int received = 0; received < count && System.nanoTime() < deadline; ) {
+                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
+                    ByteBuffer key = ByteBuffer.wrap(record.key());
+                    if (key.getInt() == id) {
+                        complete.accept(key.getInt());
+                        received++;
+                    }
+                }
+            }
+        }
     }
 
     /** Fetches metadata and a producer id before the clock starts. If that times out, so will the load's records. */
@@ -96,7 +152,7 @@ public final class Load {
             try {
                 producer.partitionsFor(topics[next]);
                 if (next == topics.length - 1) {
-                    producer.send(record(topics[next])).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    producer.send(record(topics[next], 0)).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
                 }
                 next++;
             } catch (KafkaException | ExecutionException | TimeoutException error) {
@@ -145,7 +201,7 @@ public final class Load {
         try (producer) {
             for (long commits = 0; ; ) {
                 producer.beginTransaction();
-                producer.send(record(topics[0]));
+                producer.send(record(topics[0], ThreadLocalRandom.current().nextInt()));
                 producer.commitTransaction();
                 long now = System.nanoTime();
                 if (now > end) {
@@ -157,12 +213,17 @@ public final class Load {
     }
 
     private KafkaProducer<byte[], byte[]> open(String... keysAndValues) {
+        return new KafkaProducer<>(settings(keysAndValues), new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    private Properties settings(String... keysAndValues) {
         Properties settings = new Properties();
+        settings.putAll(clientSettings);
         settings.put("bootstrap.servers", bootstrap);
         for (int i = 0; i < keysAndValues.length; i += 2) {
             settings.put(keysAndValues[i], keysAndValues[i + 1]);
         }
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        return settings;
     }
 
     private static long start() {
@@ -170,8 +231,9 @@ public final class Load {
         return System.nanoTime();
     }
 
-    private static ProducerRecord<byte[], byte[]> record(String topic) {
-        return new ProducerRecord<>(topic, randomBytes(8), VALUE);
+    /** The keys differ, so their hashes select partitions at random. */
+    private ProducerRecord<byte[], byte[]> record(String topic, int index) {
+        return new ProducerRecord<>(topic, ByteBuffer.allocate(8).putInt(id).putInt(index).array(), VALUE);
     }
 
     private static byte[] randomBytes(int size) {
