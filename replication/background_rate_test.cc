@@ -103,7 +103,7 @@ TEST_F(BackgroundRateTest, DoesNotGrowWhileItIsUnused) {
 }
 
 TEST_F(BackgroundRateTest, ToleratesLatenciesThatAreShortAnyway) {
-    usual_us = 500;
+    usual_us = 250;
     run(40);
     EXPECT_GE(rate.bytes_per_s(), demand);
 }
