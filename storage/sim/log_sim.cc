@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/sim/exemption.h"
 #include "kafka/records/builder.h"
 #include "storage/sim/faults.h"
 
@@ -11,6 +12,8 @@ namespace storage {
 namespace {
 
 constexpr int most_steps = 90;
+
+base::sim::Exemption repeated_sync_error("logs fenced on a full disk by an earlier failed sync", 5);
 
 }  // namespace
 
@@ -315,8 +318,9 @@ void LogSim::full_disk() {
     disk_->heal();
     // A segment reports an earlier failed sync again.
     const bool has_failed_sync = journal_failed_ || (sync_outcome_ && !sync_outcome_->ok());
-    if (!log_->health().ok() && !has_failed_sync)
-        fail("a full disk fenced the log: " + base::message(log_->health()));
+    if (log_->health().ok()) return;
+    if (has_failed_sync) return repeated_sync_error.apply();
+    fail("a full disk fenced the log: " + base::message(log_->health()));
 }
 
 /// What needs a descriptor is refused, and all goes on afterwards as if it had not been asked for.
