@@ -27,7 +27,7 @@ class ForwardedTransactionCalls final : public TransactionCalls {
     void add_partition(io::Shard& from, base::BrokerId coordinator,
                        const AddPartitionRequest& request, std::chrono::milliseconds timeout,
                        base::Function<void(base::Result<AddPartitionResult>)> done) override {
-        const auto result = std::make_shared<base::Result<AddPartitionResult>>(malformed_message());
+        const auto result = std::make_shared<std::optional<base::Result<AddPartitionResult>>>();
         start(
             from, coordinator,
             {.method = TransactionStream::Method::add_to_transaction,
@@ -36,7 +36,8 @@ class ForwardedTransactionCalls final : public TransactionCalls {
              .on_reply = [result](base::View reply) { *result = read_add_partition_result(reply); },
              .on_done =
                  [result, done = std::move(done)](const base::Status& status) mutable {
-                     done(status.ok() ? *result : status);
+                     if (!status.ok()) return done(status);
+                     done(*result ? **result : malformed_message());
                  }});
     }
 

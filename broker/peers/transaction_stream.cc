@@ -36,18 +36,7 @@ void TransactionStream::start(Call call) {
         complete(id, absl::DeadlineExceededError("the broker has not responded in time"));
     });
     pending_.try_emplace(id, Pending{std::move(call), std::move(deadline)});
-    schedule_write();
-}
-
-/// Posted, so that the calls of one turn share a message.
-void TransactionStream::schedule_write() {
-    if (std::exchange(is_write_scheduled_, true)) return;
-    home_.post([alive = std::weak_ptr(alive_)] {
-        const auto self = alive.lock();
-        if (self == nullptr) return;
-        (*self)->is_write_scheduled_ = false;
-        (*self)->write();
-    });
+    stream_.schedule_write();
 }
 
 void TransactionStream::write() {

@@ -54,7 +54,6 @@ class TransactionStream final : private transport::ReconnectingStream::Owner {
     void write() override;
     void on_closed(const base::Status&) override;
 
-    void schedule_write();
     void complete(uint64_t id, const base::Status&);
     void close_when_idle();
 
@@ -63,8 +62,6 @@ class TransactionStream final : private transport::ReconnectingStream::Owner {
     std::map<uint64_t, Pending> pending_;  // by id
     uint64_t next_id_ = 0;
     uint64_t first_unsent_id_ = 0;
-    bool is_write_scheduled_ = false;
-    const std::shared_ptr<TransactionStream*> alive_ = std::make_shared<TransactionStream*>(this);
     transport::ReconnectingStream stream_;
 };
 

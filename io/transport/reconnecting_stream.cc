@@ -32,6 +32,16 @@ void ReconnectingStream::set_open() {
     opened_at_ = home_.now();
 }
 
+void ReconnectingStream::schedule_write() {
+    if (std::exchange(is_write_scheduled_, true)) return;
+    home_.post([alive = std::weak_ptr(alive_)] {
+        const auto self = alive.lock();
+        if (self == nullptr) return;
+        (*self)->is_write_scheduled_ = false;
+        (*self)->owner_.write();
+    });
+}
+
 std::chrono::milliseconds ReconnectingStream::next_delay(Retry retry) {
     // A stream that ends as soon as it opens counts as a failed attempt. Any other break may mean
     // that the peer died, and failover waits for the refused connection that proves it.

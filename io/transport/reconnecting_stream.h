@@ -29,7 +29,7 @@ class ReconnectingStream final : private DirectCall::Events {
         virtual void dial() = 0;
         /// The message is valid until this returns.
         virtual void on_message(base::View) = 0;
-        /// The write for which writable() returned false has completed.
+        /// The write for which writable() returned false has completed, or a scheduled one is due.
         virtual void write() = 0;
         /// The attempt failed or the stream ended. Must call reconnect_after(); until then,
         /// is_open() still says whether the stream was open.
@@ -69,6 +69,8 @@ class ReconnectingStream final : private DirectCall::Events {
     bool writable() { return open_ && call_ && call_->writable(); }
     /// Requires writable(). The message is lost if the stream has ended.
     void write(std::string message) { call_->write({base::slice_of(std::move(message))}); }
+    /// Calls Owner::write() in a later turn, so that one message carries all of this turn's.
+    void schedule_write();
     /// See DirectCall. A new attempt is not paused.
     void set_paused(bool paused) {
         if (call_) call_->set_paused(paused);
@@ -106,6 +108,8 @@ class ReconnectingStream final : private DirectCall::Events {
     int failures_ = 0;  // consecutive
     std::unique_ptr<io::Timer> timer_;
     std::minstd_rand random_;
+    bool is_write_scheduled_ = false;
+    const std::shared_ptr<ReconnectingStream*> alive_ = std::make_shared<ReconnectingStream*>(this);
 };
 
 }  // namespace transport

@@ -42,7 +42,6 @@ LeaderLink::LeaderLink(io::Shard& home, const Options& options, To to, Events ev
       options_(options),
       to_(to),
       events_(std::move(events)),
-      alive_(std::make_shared<LeaderLink*>(this)),
       stream_(home, *this, stream_options(options, to)) {}
 
 void LeaderLink::attach(const base::TopicPartition& id, const replica::Attach& attach,
@@ -51,7 +50,7 @@ void LeaderLink::attach(const base::TopicPartition& id, const replica::Attach& a
     const bool new_epoch = !after_loss && outbox_.asks_in(id) != attach.epoch;
     attached_.erase(id);
     outbox_.put(id, attach);
-    if (stream_.is_open()) schedule_write();
+    if (stream_.is_open()) stream_.schedule_write();
     else if (stream_.has_call()) leader_seen_ = leader_seen_ || new_epoch;
     else if (!stream_.has_timer() || new_epoch) dial();
 }
@@ -60,7 +59,7 @@ void LeaderLink::acknowledge(const base::TopicPartition& id,
                              const replica::Acknowledgement& acknowledgement) {
     if (!stream_.is_open() || !attached_.contains(id)) return;
     outbox_.put(id, acknowledgement);
-    schedule_write();
+    stream_.schedule_write();
 }
 
 void LeaderLink::leave(const base::TopicPartition& id) {
@@ -71,7 +70,7 @@ void LeaderLink::leave(const base::TopicPartition& id) {
     ++last.session;
     last.leaves = true;
     outbox_.put(id, last);
-    schedule_write();
+    stream_.schedule_write();
 }
 
 void LeaderLink::drop(const base::TopicPartition& id) {
@@ -122,17 +121,6 @@ void LeaderLink::dial() {
                       .shard = static_cast<uint32_t>(home_.index()),
                       .wanted = to_.shard};
     stream_.connect(address_, encode(hello));
-}
-
-/// Posts the write, so that one message carries everything from this turn of the event loop.
-void LeaderLink::schedule_write() {
-    if (std::exchange(write_scheduled_, true)) return;
-    home_.post([alive = std::weak_ptr(alive_)] {
-        const auto link = alive.lock();
-        if (link == nullptr) return;
-        (*link)->write_scheduled_ = false;
-        (*link)->write();
-    });
 }
 
 void LeaderLink::write() {

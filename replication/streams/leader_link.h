@@ -62,7 +62,6 @@ class LeaderLink final : private transport::ReconnectingStream::Owner {
     void on_closed(const base::Status&) override;
     void on_message(base::View) override;
     void on_welcome(const Welcome&);
-    void schedule_write();
     void restart();
 
     io::Shard& home_;
@@ -74,13 +73,11 @@ class LeaderLink final : private transport::ReconnectingStream::Owner {
 
     Outbox outbox_;
     absl::flat_hash_map<base::TopicPartition, replica::Attach> attached_;  // on this stream
-    bool write_scheduled_ = false;
     bool leader_seen_ = false;  // known to be up since the current attempt began
     uint32_t leader_shard_count_ = 0;
     size_t relayed_bytes_ = 0;
     std::string last_error_;
     bool logged_unsupported_ = false;  // on this stream
-    std::shared_ptr<LeaderLink*> alive_;
     transport::ReconnectingStream stream_;
 };
 
