@@ -1,33 +1,36 @@
 #pragma once
 #include <algorithm>
-#include <atomic>
 #include <chrono>
+#include <cstddef>
 
 namespace replication {
 
-/// Chooses the interval between the groups that a SyncQueue runs on the pool. Each group wakes
-/// threads on this broker and on its peers. While threads wait for a CPU, fewer and larger groups
-/// are faster; otherwise a pause only adds latency. Thread-safe.
+/// Chooses the interval between the starts of a SyncQueue's groups. Each group flushes the disk,
+/// and wakes threads on this broker and on its peers. When many partitions sync all the time, fewer
+/// and larger groups are faster. When few do, their clients probably wait for each response before
+/// they send more, and a pause would only add latency. Pure.
 class SyncPace {
   public:
-    static constexpr std::chrono::microseconds max_interval{1000};
+    static constexpr std::chrono::microseconds max_interval{2000};
 
-    /// Records how long a group's completion took to reach a shard. Concurrent samples may be lost.
-    void record_delay(std::chrono::microseconds delay) {
-        const auto average = average_delay_.load(std::memory_order_relaxed);
-        average_delay_.store(average + (std::min(delay, 2 * max_interval) - average) / window,
-                             std::memory_order_relaxed);
+    void record_group(size_t syncs, std::chrono::microseconds elapsed) {
+        const auto counted = static_cast<double>(std::min(syncs, 2 * min_group_size));
+        average_size_ += (counted - average_size_) / window;
+        average_time_ += (std::min(elapsed, max_interval) - average_time_) / window;
     }
+    bool has_large_groups() const { return average_size_ >= min_group_size; }
+    /// Leaves the disk idle for about as long as a group takes, so a fast disk is not held back.
     std::chrono::microseconds interval() const {
-        return std::min(delays_per_interval * average_delay_.load(std::memory_order_relaxed),
-                        max_interval);
+        if (!has_large_groups()) return {};
+        return std::min(2 * average_time_, max_interval);
     }
 
   private:
-    static constexpr int window = 16;              // of the moving average, in groups
-    static constexpr int delays_per_interval = 3;  // fewer than a record incurs anyway
+    static constexpr int window = 16;  // of the moving averages, in groups
+    static constexpr size_t min_group_size = 3;
 
-    std::atomic<std::chrono::microseconds> average_delay_{};
+    double average_size_ = 0;
+    std::chrono::microseconds average_time_{};
 };
 
 }  // namespace replication

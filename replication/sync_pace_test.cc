@@ -7,31 +7,35 @@ namespace {
 
 using namespace std::chrono_literals;
 
-void record_many(SyncPace& pace, std::chrono::microseconds delay) {
-    for (int i = 0; i < 100; ++i) pace.record_delay(delay);
+void record_many(SyncPace& pace, size_t syncs, std::chrono::microseconds elapsed) {
+    for (int i = 0; i < 100; ++i) pace.record_group(syncs, elapsed);
 }
 
-TEST(SyncPace, IsFasterThanADiskWhileShardsRespondPromptly) {
+TEST(SyncPace, SmallGroupsDoNotWait) {
     SyncPace pace;
     EXPECT_EQ(pace.interval(), 0us);
-    record_many(pace, 30us);
+    record_many(pace, 2, 1ms);
+    EXPECT_EQ(pace.interval(), 0us);
+}
+
+TEST(SyncPace, LargeGroupsWaitAsLongAsTheyTakeUpToTheLimit) {
+    SyncPace pace;
+    record_many(pace, 12, 300us);
+    EXPECT_GT(pace.interval(), 550us);
+    EXPECT_LE(pace.interval(), 600us);
+    record_many(pace, 12, 1h);
+    EXPECT_EQ(pace.interval(), SyncPace::max_interval);
+    record_many(pace, 12, 30us);
     EXPECT_LE(pace.interval(), 100us);
+    record_many(pace, 1, 1ms);
+    EXPECT_EQ(pace.interval(), 0us);
 }
 
-TEST(SyncPace, SlowsDownWhileShardsAreLateAndRecovers) {
+TEST(SyncPace, OneLargeSlowGroupChangesNothing) {
     SyncPace pace;
-    record_many(pace, 500us);
-    EXPECT_EQ(pace.interval(), SyncPace::max_interval);
-    record_many(pace, 1h);
-    EXPECT_EQ(pace.interval(), SyncPace::max_interval);
-    record_many(pace, 30us);
-    EXPECT_LE(pace.interval(), 200us);
-}
-
-TEST(SyncPace, OneLongDelayChangesLittle) {
-    SyncPace pace;
-    pace.record_delay(1s);
-    EXPECT_LT(pace.interval(), SyncPace::max_interval / 2);
+    record_many(pace, 1, 100us);
+    pace.record_group(10'000, 1s);
+    EXPECT_EQ(pace.interval(), 0us);
 }
 
 }  // namespace

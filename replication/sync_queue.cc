@@ -48,7 +48,8 @@ void SyncQueue::add(io::Shard& shard, storage::Sync sync, Done done) {
 }
 
 void SyncQueue::schedule(io::Shard& shard) {
-    if (!shared_sync_->can_start_groups() || must_slow_down()) return run_soon();
+    if (!shared_sync_->can_start_groups() || pace_.has_large_groups() || must_slow_down())
+        return run_soon();
     // Posted, so that the other appends of this turn of the event loop join the group.
     shard.post([self = shared_from_this(), &shard] { self->start(shard); });
 }
@@ -76,7 +77,9 @@ void SyncQueue::on_ended(io::Shard& shard) {
 void SyncQueue::finish(io::Shard& shard, const base::Status& outcome) {
     in_flight_.reset();
     check(outcome);
-    complete(std::exchange(current_, {}), outcome, since(started_at_), &shard);
+    const auto elapsed = since(started_at_);
+    pace_.record_group(current_.syncs.size(), elapsed);
+    complete(std::exchange(current_, {}), outcome, elapsed, &shard);
     schedule_next(&shard);
 }
 
@@ -149,7 +152,7 @@ base::Status SyncQueue::run_syncs(std::span<storage::Sync> syncs) {
 bool SyncQueue::must_slow_down() const { return write_back_.running && shared_sync_->is_crowded(); }
 
 void SyncQueue::run() {
-    const auto interval = must_slow_down() ? SyncPace::max_interval : pace_->interval();
+    const auto interval = must_slow_down() ? SyncPace::max_interval : pace_.interval();
     std::this_thread::sleep_until(started_at_ + interval);
     collect();
     Group group = std::exchange(current_, {});
@@ -160,6 +163,7 @@ void SyncQueue::run() {
         const auto outcome = run_syncs(part.syncs);
         const auto elapsed = since(start);
         check(outcome);
+        pace_.record_group(part.syncs.size(), elapsed);
         if (group.syncs.empty()) schedule_next(nullptr);
         complete(std::move(part), outcome, elapsed, nullptr);
     }
@@ -178,9 +182,7 @@ void SyncQueue::complete(Group group, const base::Status& outcome,
             by_shard[group.waiting[i].shard].push_back(
                 {std::move(group.syncs[i]), std::move(group.waiting[i].done)});
     for (auto& [shard, all] : by_shard)
-        shard->post([pace = pace_, all = std::move(all), outcome, elapsed,
-                     posted_at = Clock::now()]() mutable {
-            pace->record_delay(since(posted_at));
+        shard->post([all = std::move(all), outcome, elapsed]() mutable {
             for (auto& done : all) done.complete(std::move(done.sync), outcome, elapsed);
         });
     for (size_t i = 0; i < group.syncs.size(); ++i)

@@ -21,7 +21,8 @@ namespace replication {
 /// Group commit for one log directory: while one group of syncs runs, the next one collects.
 /// Callable from any shard.
 ///
-/// A shard runs a group itself if it can do so without blocking. Other groups run on the pool.
+/// A shard runs a group itself if it can do so without blocking, and SyncPace needs no pause.
+/// Other groups run on the pool.
 ///
 /// There a group may be split into parts, each of which completes as soon as it is done. With a
 /// full journal, partitions sync one at a time, which may take seconds in total.
@@ -95,8 +96,8 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     std::mutex mutex_;  // the partitions of all shards share one group
     Group waiting_;
     bool running_ = false;
-    const std::shared_ptr<SyncPace> pace_ = std::make_shared<SyncPace>();
-    // Used only by the thread that runs the current group.
+    // Used only by the thread that schedules or runs the current group.
+    SyncPace pace_;
     Group current_;
     Clock::time_point started_at_;
     std::optional<LogDir::Syncing> in_flight_;  // while a shard waits for the group

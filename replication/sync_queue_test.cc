@@ -141,6 +141,24 @@ TEST_F(SyncQueueTest, AShardRunsGroupsWithoutThePool) {
     EXPECT_EQ(shards.blocking(), 0u);
 }
 
+TEST_F(SyncQueueTest, GroupsRunOnThePoolWhileTheyAreLarge) {
+    groups->starts = true;
+    const auto last_ran_on_pool = [this](int syncs) {
+        bool on_pool = false;
+        for (int group = 0; group < 50; ++group) {
+            for (int i = 0; i < syncs; ++i) add();
+            shards.settle();
+            on_pool = !groups->ended;
+            if (!on_pool) groups->end_write();
+        }
+        return on_pool;
+    };
+    EXPECT_FALSE(last_ran_on_pool(2));
+    EXPECT_TRUE(last_ran_on_pool(6));
+    EXPECT_FALSE(last_ran_on_pool(1));
+    EXPECT_EQ(done, 50 * (2 + 6 + 1));
+}
+
 TEST_F(SyncQueueTest, AShardTakesOverAgainAfterAGroupOnThePool) {
     groups->starts = true;
     groups->max_group_size = 2;

@@ -8,8 +8,8 @@ namespace storage {
 
 namespace {
 
-/// Beyond this size, copying the bytes costs more than reading them back.
-constexpr size_t max_kept_bytes = 16 << 10;
+/// Four batches of Java's default size. A larger tail is read back from its segment, on the pool.
+constexpr size_t max_kept_bytes = 64 << 10;
 
 }  // namespace
 
@@ -44,6 +44,8 @@ void PartitionLog::keep(std::span<const base::View> pieces) {
     const uint64_t at = active().bytes();  // does not include `pieces` yet
     const bool follows = kept_.cuts == truncations_ && kept_.from + kept_.bytes.size() == at;
     if (!follows || kept_.bytes.empty()) kept_ = {at, truncations_, {}};
+    // Part of a tail is of no use.
+    if (kept_.from != (in_flight_ ? in_flight_->mark : durable_).position) return;
     if (kept_.bytes.size() + size > max_kept_bytes) {
         kept_.bytes = {};
         return;

@@ -18,17 +18,16 @@ base::Status run_paced(const std::function<base::Status()>& step) {
 
 void WriteOut::add(const std::string& path, uint64_t from, uint64_t to) {
     Range& range = files_.try_emplace(path, from, from).first->second;
-    const bool was_large = range.is_large();
+    const bool had_chunk = range.ends_a_chunk();
     range = {std::min(range.from, from), std::max(range.to, to)};
-    if (range.is_large() && !was_large) large_.push_back(path);
+    if (range.ends_a_chunk() && !had_chunk) with_chunks_.push_back(path);
 }
 
 WriteOut WriteOut::take_chunks() {
-    constexpr uint64_t page_bytes = 4096;
     WriteOut out;
-    for (auto& path : std::exchange(large_, {})) {
+    for (auto& path : std::exchange(with_chunks_, {})) {
         Range& range = files_.at(path);
-        const uint64_t end = range.to / page_bytes * page_bytes;
+        const uint64_t end = range.to / chunk_bytes * chunk_bytes;
         out.files_.try_emplace(std::move(path), std::exchange(range.from, end), end);
     }
     return out;

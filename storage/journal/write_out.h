@@ -17,12 +17,12 @@ base::Status run_paced(const std::function<base::Status()>& step);
 /// the journal's syncs until the disk is done. Write errors are left for a later sync to report.
 class WriteOut {
   public:
-    static constexpr uint64_t chunk_bytes = uint64_t{128} << 10;
+    static constexpr uint64_t chunk_bytes = uint64_t{256} << 10;
 
     void add(const std::string& path, uint64_t from, uint64_t to);
-    /// Whether a file has at least a chunk.
-    bool has_chunks() const { return !large_.empty(); }
-    /// Removes and returns the ranges of those files, except for the pages that are still filling.
+    /// Whether a file has reached the end of a chunk. Chunks start at multiples of their size.
+    bool has_chunks() const { return !with_chunks_.empty(); }
+    /// Removes and returns the ranges of those files, except for the chunks that are still filling.
     WriteOut take_chunks();
 
     /// Pauses after each chunk, and returns early when `urgent` returns true. Blocks.
@@ -35,13 +35,13 @@ class WriteOut {
         uint64_t from = 0;
         uint64_t to = 0;
 
-        bool is_large() const { return to - from >= chunk_bytes; }
+        bool ends_a_chunk() const { return to / chunk_bytes > from / chunk_bytes; }
     };
 
     void write(io::Disk&, const std::function<bool()>& urgent, bool pauses) const;
 
     absl::flat_hash_map<std::string, Range> files_;  // by path
-    std::vector<std::string> large_;                 // the paths whose range is large
+    std::vector<std::string> with_chunks_;           // paths
 };
 
 }  // namespace storage::journal

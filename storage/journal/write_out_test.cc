@@ -52,10 +52,10 @@ TEST(WriteOut, WritesFullChunksEarlyAndEveryByteOnce) {
     pending.add("a", kWriteOutChunk + 5000, kWriteOutChunk + 6000);
     EXPECT_TRUE(pending.has_chunks());
     pending.take_chunks().run_without_pauses(disk);
-    EXPECT_EQ(disk.take(), (WrittenRanges{{0, kWriteOutChunk}, {kWriteOutChunk, 4096}}));
+    EXPECT_EQ(disk.take(), (WrittenRanges{{0, kWriteOutChunk}}));
     EXPECT_FALSE(pending.has_chunks());
     pending.run(disk, [] { return false; });
-    EXPECT_EQ(disk.take(), (WrittenRanges{{kWriteOutChunk + 4096, 6000 - 4096}}));
+    EXPECT_EQ(disk.take(), (WrittenRanges{{kWriteOutChunk, 6000}}));
 }
 
 TEST_F(JournalTest, WriteBehindLeavesLessThanAChunkAndReleasesNothing) {
@@ -68,7 +68,7 @@ TEST_F(JournalTest, WriteBehindLeavesLessThanAChunkAndReleasesNothing) {
     open_log();
     watched.take();  // the journal's zeros
     const uint64_t written_back = journal->written_back();
-    for (int i = 0; i < 30; ++i) {
+    for (int i = 0; i < 60; ++i) {
         append_many(100);
         share_sync();
         if (journal->wants_write_behind()) journal->write_behind();
