@@ -87,7 +87,7 @@ std::vector<Option> identity() {
             "one fdatasync per partition. filesystem: one syncfs for all waiting partitions.")
             .one_of({"partition", "filesystem", "journal"})
             .own(),
-        int64("background.io.min.bytes.per.second", int64_t{8} << 20,
+        int64("background.io.min.bytes.per.second", int64_t{4} << 20,
               "Bytes per second that a broker's background work may always use in total: sending "
               "to replicas that catch up or move, moves between log directories, compaction and "
               "the scrub. It uses more as long as produces don't become slower.")

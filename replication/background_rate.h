@@ -10,7 +10,7 @@ namespace replication {
 /// docs/decisions/0058-background-work-follows-produce-latency.md.
 class BackgroundRate {
   public:
-    static constexpr int64_t kDefaultMinBytesPerSecond = 8 << 20;
+    static constexpr int64_t kDefaultMinBytesPerSecond = 4 << 20;
 
     struct Interval {
         int64_t duration_ms = 0;

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from bench.suite.generators import LEAD_IN_SECONDS, RECORD_BYTES, Figures
 from tests.harness.nodes import ALL, Moldau, others
 
-RECORDS = 100_000  # of each topic
+RECORDS = 40_000  # of each topic: a move at the minimum rate ends within a round
 
 
 class MovingReplicas:
