@@ -38,6 +38,7 @@ moldau_library(broker
         rpc/result_streams.cc rpc/message.cc rpc/produce.cc rpc/produce_stream.cc rpc/relayed.cc rpc/replies.cc
         rpc/service.cc rpc/share_messages.cc rpc/share_sessions.cc rpc/share_stream.cc rpc/unary.cc
         rpc/broker_produce.cc rpc/share_environment.cc rpc/served_transaction_stream.cc
+        rpc/direct_produce_call.cc rpc/library_produce_call.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
         shard/fair_worker.cc shard/produce_stages.cc
     COLD

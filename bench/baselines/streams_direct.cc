@@ -51,7 +51,7 @@ void lead_directly(Measurement& measurement) {
         const int fd = accept_one(listener);
         stream = io::run_on(leader.shard(), [&] {
             return std::make_unique<DirectStream>(
-                leader, transport::DirectSocket{io::Descriptor(fd), 0, nullptr});
+                leader, transport::DirectSocket{io::Descriptor(fd), {}, nullptr});
         });
     }
     leave_to_shard();

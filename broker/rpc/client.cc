@@ -5,6 +5,7 @@
 #include "absl/hash/hash.h"
 #include "absl/strings/str_replace.h"
 #include "io/host.h"
+#include "io/tcp_stream.h"
 #include "io/transport/security.h"
 
 namespace broker::rpc {
@@ -17,6 +18,11 @@ std::string parse_peer_address(const std::string& peer) {
 size_t share_key(const Client& client) {
     return absl::Hash<std::string>()(client.principal->authenticated ? client.principal->name
                                                                      : client.host);
+}
+
+Client client_at(int socket) {
+    const std::string address = io::peer_of(socket);
+    return {.host = io::host_of(address), .connection = std::hash<std::string>()(address)};
 }
 
 Client client_of(const grpc::CallbackServerContext& context, const transport::Security* security) {

@@ -23,6 +23,9 @@ struct Client {
 /// `security` is the listener's; null if the listener is open, and all clients are anonymous.
 Client client_of(const grpc::CallbackServerContext&, const transport::Security* security);
 
+/// The anonymous client at the other end of a plaintext socket.
+Client client_at(int socket);
+
 /// Identifies the client for its share of the broker's concurrent calls: a hash of its principal,
 /// or of its address if it is anonymous.
 size_t share_key(const Client&);

@@ -15,12 +15,11 @@ namespace broker::rpc {
 template <class Reactor>
 class ServerCall : public Reactor, protected Work {
   public:
-    explicit ServerCall(AdmittedCall call,
-                        MessageReader::Records records = MessageReader::Records::in_bytes)
+    explicit ServerCall(AdmittedCall call)
         : Work(call.calls, std::move(call.pass)),
           client_(std::move(call.client)),
           call_(call.context),
-          reader_(host().services.memory, shard(), host().services.settings.differences, records) {}
+          reader_(host().services.memory, shard(), host().services.settings.differences) {}
 
     Reactor* start() {
         shard().post([this] { begin() ? serve() : finish(base::unavailable(not_taken)); });

@@ -11,12 +11,12 @@
 #include "broker/network/connections.h"
 #include "broker/network/kafka_client.h"
 #include "broker/peers/forwarder.h"
+#include "broker/rpc/direct_produce_call.h"
 #include "broker/rpc/reactors.h"
 #include "broker/rpc/relayed.h"
 #include "broker/rpc/served_transaction_stream.h"
 #include "io/run_on.h"
 #include "io/transport/convert.h"
-#include "io/transport/direct/shard_hint.h"
 #include "proto/broker.grpc.pb.h"
 
 namespace broker::rpc {
@@ -169,16 +169,30 @@ class Service::Methods final : public RawMethods, public transport::DirectServic
     }
 
     void offer(transport::DirectSocket& socket) override {
-        if ((socket.shard & transport::transaction_stream_flag) == 0) return;
-        Gate& gate = state_.transaction_streams;
-        if (gate.enter(0) != Gate::Entry::in) return;
-        Calls& calls =
-            *state_
-                 .calls[(socket.shard - transport::transaction_stream_flag) % state_.calls.size()];
-        serve_transaction_stream(calls, Pass(gate, 0), std::move(socket));
+        if (socket.hint.kind == transport::StreamKind::transactions) offer_transactions(socket);
+        if (socket.hint.kind == transport::StreamKind::produce) offer_produces(socket);
     }
 
   private:
+    void offer_transactions(transport::DirectSocket& socket) {
+        Gate& gate = state_.transaction_streams;
+        if (gate.enter(0) != Gate::Entry::in) return;
+        Calls& calls = *state_.calls[socket.hint.shard % state_.calls.size()];
+        serve_transaction_stream(calls, Pass(gate, 0), std::move(socket));
+    }
+
+    /// If the gate rejects the call, gRPC's library serves the connection and reports why.
+    void offer_produces(transport::DirectSocket& socket) {
+        if (state_.security != nullptr) return;
+        Client client = client_at(socket.socket.get());
+        const size_t share = share_key(client);
+        if (state_.gate.enter(share) != Gate::Entry::in) return;
+        serve_produce_stream(next_shard(), Pass(state_.gate, share), std::move(client),
+                             std::move(socket));
+    }
+
+    Calls& next_shard() { return *state_.calls[state_.turn++ % state_.calls.size()]; }
+
     /// A call of a client that has one request and one reply.
     UnaryReactor* answer(Method method, grpc::CallbackServerContext& context,
                          const grpc::ByteBuffer& request, grpc::ByteBuffer& reply) {
@@ -203,8 +217,7 @@ class Service::Methods final : public RawMethods, public transport::DirectServic
             case Gate::Entry::in:
                 break;
         }
-        auto& calls = *state_.calls[state_.turn++ % state_.calls.size()];
-        return begin({calls, Pass(gate, share), std::move(client), context},
+        return begin({next_shard(), Pass(gate, share), std::move(client), context},
                      std::forward<Args>(args)...);
     }
 

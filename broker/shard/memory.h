@@ -14,13 +14,16 @@ struct Memory {
         : requests(request_bytes),
           forwarded(request_bytes / 2),
           responses(request_bytes / 2),
-          received(request_bytes / 2) {}
+          received(request_bytes / 2),
+          read_ahead(request_bytes / 8) {}
 
     io::MemoryBudget requests;   // requests from clients
     io::MemoryBudget forwarded;  // requests that other brokers forward to this one
     io::MemoryBudget responses;  // responses that are not sent from files
     /// Messages that gRPC has already received, while they wait for one of the other budgets.
     io::MemoryBudget received;
+    /// Messages that a shard has read from a produce stream before the stream can take them.
+    io::MemoryBudget read_ahead;
 
     uint64_t reserved_in_total() const {
         return requests.reserved_in_total() + forwarded.reserved_in_total() +

@@ -31,9 +31,9 @@ constexpr long kMaxCallsPerChannel = 128;
 constexpr int kMaxMessageBytes = 128 << 20;
 constexpr std::chrono::seconds kProbeTimeout{10};
 
-std::shared_ptr<grpc::Channel> connect(
-    const std::string& address, const std::shared_ptr<grpc::ChannelCredentials>& credentials) {
-    grpc::ChannelArguments arguments;
+std::shared_ptr<grpc::Channel> connect(const std::string& address,
+                                       const std::shared_ptr<grpc::ChannelCredentials>& credentials,
+                                       grpc::ChannelArguments arguments = {}) {
     for (const auto& [name, value] : transport::connection_arguments())
         arguments.SetInt(name, value);
     arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
@@ -140,6 +140,14 @@ Link Links::link_for(int32_t broker) {
     const std::scoped_lock lock(mutex_);
     const auto now = monotonic_ms();
     return link_to(addresses(now).address_for(broker, now));
+}
+
+Link Links::link_for_produce_stream(const Link& link) const {
+    if (credentials_ != nullptr) return link;
+    grpc::ChannelArguments arguments;
+    arguments.SetInt(GRPC_ARG_HTTP2_HPACK_TABLE_SIZE_DECODER,
+                     transport::produce_stream_table_bytes);
+    return {link.address, connect(link.address, nullptr, arguments)};
 }
 
 Addresses& Links::addresses(base::InstantMs now) {

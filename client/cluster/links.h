@@ -44,6 +44,9 @@ class Links : public std::enable_shared_from_this<Links> {
 
     /// A connection to that broker, or to one that forwards to it; -1: to any broker.
     Link link_for(int32_t broker);
+    /// A new connection to the same address for one produce stream at a time, which a shard of the
+    /// broker serves itself. With TLS that can't be requested, and this returns `link`.
+    Link link_for_produce_stream(const Link& link) const;
     /// Whether `address` leads to another broker although this one is directly reachable.
     bool is_detour(int32_t broker, const std::string& address);
     void update_brokers(const std::map<int32_t, std::string>& brokers);

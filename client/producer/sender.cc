@@ -320,8 +320,10 @@ Stream& Sender::stream_for(const Partition& partition) {
     auto& stream = streams_[{link.address, slow}];
     if (stream == nullptr) {
         stream = std::make_unique<Stream>(Stream{.key = {link.address, slow}});
+        Link& own = stream_links_[stream->key];
+        if (own.channel == nullptr) own = links_->link_for_produce_stream(link);
         stream->call = open_produce_stream(
-            loop_, link,
+            loop_, own,
             {.replied = [this, &self = *stream](base::View reply) { replied(self, reply); },
              .ended = [this,
                        &self = *stream](const base::Status& status) { ended(self, status); }});

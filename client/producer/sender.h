@@ -33,7 +33,9 @@ struct Stream {
         BatchPtr batch;
         base::InstantMs at = 0;
     };
-    std::pair<std::string, bool> key;  // the address, and whether it is the slow one
+    using Key = std::pair<std::string, bool>;  // the address, and whether it is the slow one
+
+    Key key;
     std::shared_ptr<ProduceStream> call;
     std::deque<Sent> sent;
     base::InstantMs last_reply_at = 0;
@@ -90,7 +92,9 @@ class Sender {
     Outbox outbox_;
 
     std::vector<Partition*> active_;  // partitions with pending work
-    std::map<std::pair<std::string, bool>, std::unique_ptr<Stream>> streams_;
+    std::map<Stream::Key, std::unique_ptr<Stream>> streams_;
+    /// They outlive their streams, to keep the resolved addresses and the reconnect backoff.
+    std::map<Stream::Key, Link> stream_links_;
     std::map<uint64_t, std::shared_ptr<Call>> calls_;
     uint64_t last_call_id_ = 0;
     Identity identity_;

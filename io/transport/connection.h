@@ -13,6 +13,10 @@ std::span<const std::pair<const char*, int>> connection_arguments();
 /// and gRPC's own size is 16 KiB.
 inline constexpr int bulk_frame_bytes = 4 << 20;
 
+/// GRPC_ARG_HTTP2_HPACK_TABLE_SIZE_DECODER of a plaintext channel that carries one ProduceStream
+/// and nothing else. gRPC's library sends no custom settings, so this odd size is its shard hint.
+inline constexpr int produce_stream_table_bytes = 4173;
+
 /// Whether a call that failed with this can have had no effect, as no connection was there.
 bool never_sent(const base::Status&);
 

@@ -93,9 +93,10 @@ class Dispatcher {
     void operator()(io::Descriptor socket, base::View first_bytes) const {
         const bool tls = is_tls(first_bytes);
         const auto& matching = tls ? with_tls_ : without_tls_;
-        const auto shard = find_shard_hint(first_bytes);
-        DirectSocket accepted{std::move(socket), shard.value_or(0), tls ? security_ : nullptr};
-        if (matching && shard)
+        const auto hint = find_shard_hint(first_bytes);
+        DirectSocket accepted{std::move(socket), hint.value_or(ShardHint()),
+                              tls ? security_ : nullptr};
+        if (matching && hint)
             for (auto* service : direct_) {
                 service->offer(accepted);
                 if (!accepted.socket.is_open()) return;

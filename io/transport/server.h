@@ -18,13 +18,15 @@ namespace transport {
 class Acceptor;
 class Security;
 
+inline constexpr size_t max_request_bytes = 20 << 20;
+
 /// The gRPC listener of a node.
 class Server {
   public:
     struct Options {
         std::string address;  // HOST:PORT to listen on; port 0: the system chooses
         /// RESOURCE_EXHAUSTED for a message that is larger.
-        size_t most_message_bytes = 20 << 20;
+        size_t most_message_bytes = max_request_bytes;
         /// A connection must begin to speak HTTP/2 within this.
         std::chrono::milliseconds handshake_timeout{3000};
         /// A connection that is silent for so long is probed, and given up when the probe is.

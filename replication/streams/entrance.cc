@@ -120,13 +120,13 @@ class Entrance::Service final
     }
 
     void offer(transport::DirectSocket& socket) override {
-        if ((socket.shard & transport::transaction_stream_flag) != 0) return;
+        if (socket.hint.kind != transport::StreamKind::replication) return;
         auto inside = in_flight_.enter();
         if (inside == nullptr) return;
-        auto& queued = queued_sockets_[socket.shard % queued_sockets_.size()];
+        auto& queued = queued_sockets_[socket.hint.shard % queued_sockets_.size()];
         if (queued >= kMaxQueuedSockets) return;
         ++queued;
-        const auto home = home_of(socket.shard, std::move(inside));
+        const auto home = home_of(socket.hint.shard, std::move(inside));
         home.shard.post([home, &queued, taken = std::move(socket)]() mutable {
             --queued;
             serve_directly(home, std::move(taken));

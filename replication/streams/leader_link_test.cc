@@ -20,7 +20,7 @@ class CurtLeader final
     : public v1::Replication::WithRawCallbackMethod_Follow<v1::Replication::Service>,
       public transport::DirectService {
   public:
-    void offer(transport::DirectSocket& socket) override { hinted_shard = socket.shard; }
+    void offer(transport::DirectSocket& socket) override { hinted_shard = socket.hint.shard; }
     std::atomic<int64_t> hinted_shard = -1;
 
     grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>* Follow(

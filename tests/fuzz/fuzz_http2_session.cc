@@ -2,6 +2,7 @@
 // letter for the role (C or S), and then steps. Each is a letter and a 16-bit big-endian size:
 //   M  send a message of that size
 //   P  ping
+//   W  withhold the window if the size is odd, or else release it
 //   F  finish the call, on a server
 //   any other letter: receive that many bytes, which follow
 #include <algorithm>
@@ -46,6 +47,8 @@ class Endpoint {
                 send(size);
             } else if (step == 'P') {
                 session_->ping();
+            } else if (step == 'W') {
+                session_->set_withholds_window(size % 2 == 1);
             } else if (step == 'F') {
                 finish();
             } else {

@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "io/transport/connection.h"
 #include "kafka/messages/fetch.h"
 #include "kafka/messages/init_producer_id.h"
 #include "kafka/records/batch.h"
@@ -83,6 +84,51 @@ class GrpcTest : public NodeTest {
 
     std::unique_ptr<v1::Broker::Stub> broker_;
 };
+
+/// The parameter: whether a shard serves the stream on its own socket.
+class ProduceStreamTest : public GrpcTest, public testing::WithParamInterface<bool> {
+  protected:
+    /// A stub for one stream.
+    v1::Broker::Stub& new_stub() {
+        grpc::ChannelArguments arguments;
+        arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
+        if (GetParam())
+            arguments.SetInt(GRPC_ARG_HTTP2_HPACK_TABLE_SIZE_DECODER,
+                             transport::produce_stream_table_bytes);
+        return *stubs_.emplace_back(v1::Broker::NewStub(grpc::CreateCustomChannel(
+            settings_.cluster.address, grpc::InsecureChannelCredentials(), arguments)));
+    }
+
+    /// Sends numbered batches of several sizes without waiting, and checks their replies.
+    void expect_batches_in_order() {
+        create_topic("t");
+        std::vector<std::string> sent;
+        for (size_t i = 0; i < 60; ++i)
+            sent.push_back(std::to_string(i) + std::string(i % 4 * (i % 5) * 70'000, 'x'));
+        grpc::ClientContext context;
+        set_deadline(context);
+        const auto stream = new_stub().ProduceStream(&context);
+        std::thread writer([&] {
+            for (const auto& value : sent)
+                EXPECT_TRUE(stream->Write(batch("t", batch_of({value}))));
+            stream->WritesDone();
+        });
+        int64_t replies = 0;
+        for (v1::ProduceReply reply; stream->Read(&reply); ++replies)
+            EXPECT_EQ(reply.base_offset(), replies) << reply.error_message();
+        writer.join();
+        EXPECT_TRUE(stream->Finish().ok());
+        ASSERT_EQ(replies, std::ssize(sent));
+        for (int64_t i = 0; i < replies; ++i)
+            EXPECT_TRUE(values(get(from("t", i))).at(0) == sent[static_cast<size_t>(i)]) << i;
+    }
+
+  private:
+    std::vector<std::unique_ptr<v1::Broker::Stub>> stubs_;
+};
+
+INSTANTIATE_TEST_SUITE_P(Transports, ProduceStreamTest, testing::Bool(),
+                         [](const auto& test) { return test.param ? "Direct" : "Library"; });
 
 using Values = std::vector<std::string>;
 
@@ -274,11 +320,36 @@ TEST_F(GrpcTest, DecodedRecordsComeInPiecesOfTheSizeAskedFor) {
     EXPECT_GE(replies, 8);
 }
 
-TEST_F(GrpcTest, AStreamOfProducesIsAnsweredInOrder) {
+TEST_P(ProduceStreamTest, ADirectConnectionServesNoOtherMethod) {
+    grpc::ClientContext context;
+    set_deadline(context);
+    v1::MetadataReply reply;
+    EXPECT_EQ(new_stub().Metadata(&context, {}, &reply).error_code(),
+              GetParam() ? grpc::StatusCode::UNIMPLEMENTED : grpc::StatusCode::OK);
+}
+
+TEST_P(ProduceStreamTest, LargeBatchesArriveWhole) { expect_batches_in_order(); }
+
+TEST_P(ProduceStreamTest, LargeBatchesArriveWholeWithLittleMemory) {
+    stop();
+    settings_.request_memory_bytes = 1 << 20;
+    start();
+    expect_batches_in_order();
+}
+
+TEST_P(ProduceStreamTest, AnOversizedMessageEndsTheStream) {
+    grpc::ClientContext context;
+    set_deadline(context);
+    const auto stream = new_stub().ProduceStream(&context);
+    stream->WriteLast(records("t", {std::string(21 << 20, 'x')}), {});
+    EXPECT_EQ(stream->Finish().error_code(), grpc::StatusCode::RESOURCE_EXHAUSTED);
+}
+
+TEST_P(ProduceStreamTest, AStreamOfProducesIsAnsweredInOrder) {
     create_topic("t", 2);
     grpc::ClientContext context;
     set_deadline(context);
-    const auto stream = broker_->ProduceStream(&context);
+    const auto stream = new_stub().ProduceStream(&context);
     constexpr int count = 500;
     std::thread writer([&] {
         for (int i = 0; i < count; ++i) {
@@ -303,7 +374,7 @@ TEST_F(GrpcTest, AStreamOfProducesIsAnsweredInOrder) {
 
 /// More than are in work at a time, with a topic that has to be made first and a partition that
 /// there is not.
-TEST_F(GrpcTest, TheRequestsOfBundlesAreAnsweredInOrder) {
+TEST_P(ProduceStreamTest, TheRequestsOfBundlesAreAnsweredInOrder) {
     create_topic("t", 2);
     kafka::BatchBuilder builder(kafka::BatchBuilder::Options{});
     builder.add(1000, "", "value");
@@ -316,7 +387,7 @@ TEST_F(GrpcTest, TheRequestsOfBundlesAreAnsweredInOrder) {
             (*bundle.add_bundle() = batch(topic, bytes)).set_partition(partition);
     grpc::ClientContext context;
     set_deadline(context);
-    const auto stream = broker_->ProduceStream(&context);
+    const auto stream = new_stub().ProduceStream(&context);
     std::thread writer([&] {
         for (int i = 0; i < bundles; ++i) EXPECT_TRUE(stream->Write(bundle));
         stream->WritesDone();
@@ -339,11 +410,11 @@ TEST_F(GrpcTest, TheRequestsOfBundlesAreAnsweredInOrder) {
     }
 }
 
-TEST_F(GrpcTest, AStreamEndsAtWhatCantBeReadAndAnswersWhatCameBefore) {
+TEST_P(ProduceStreamTest, AStreamEndsAtWhatCantBeReadAndAnswersWhatCameBefore) {
     create_topic("t");
     grpc::ClientContext context;
     set_deadline(context);
-    const auto stream = broker_->ProduceStream(&context);
+    const auto stream = new_stub().ProduceStream(&context);
     stream->Write(records("t", {"a"}));
     stream->Write({});
     stream->Write(records("t", {"b"}));
@@ -394,7 +465,7 @@ TEST_F(GrpcTest, AStreamEndsWithTheErrorThatNobodyMends) {
     EXPECT_TRUE(stream->Finish().ok());
 }
 
-TEST_F(GrpcTest, AStopEndsWhatWaits) {
+TEST_P(ProduceStreamTest, AStopEndsWhatWaits) {
     create_topic("t");
     grpc::ClientContext context;
     set_deadline(context);
@@ -403,7 +474,7 @@ TEST_F(GrpcTest, AStopEndsWhatWaits) {
     const auto fetches = broker_->FetchStream(&context, request);
     grpc::ClientContext other;
     set_deadline(other);
-    const auto produces = broker_->ProduceStream(&other);
+    const auto produces = new_stub().ProduceStream(&other);
     produces->Write(records("t", {"a"}));
     v1::ProduceReply stored;
     ASSERT_TRUE(produces->Read(&stored));
@@ -416,7 +487,7 @@ TEST_F(GrpcTest, AStopEndsWhatWaits) {
     EXPECT_EQ(produces->Finish().error_code(), grpc::StatusCode::UNAVAILABLE);
 }
 
-TEST_F(GrpcTest, ClientsThatVanishLeaveNothingBehind) {
+TEST_P(ProduceStreamTest, ClientsThatVanishLeaveNothingBehind) {
     create_topic("t");
     for (int i = 0; i < 20; ++i) {
         grpc::ClientContext context;
@@ -424,7 +495,7 @@ TEST_F(GrpcTest, ClientsThatVanishLeaveNothingBehind) {
         request.set_topic("t");
         const auto stream = broker_->FetchStream(&context, request);
         grpc::ClientContext other;
-        const auto produces = broker_->ProduceStream(&other);
+        const auto produces = new_stub().ProduceStream(&other);
         produces->Write(records("t", {"a"}));
         context.TryCancel();
         other.TryCancel();

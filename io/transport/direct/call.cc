@@ -70,6 +70,13 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
         if (!paused && std::exchange(read_deferred_, false)) read();
     }
 
+    void set_withholds_window(bool withholds) {
+        session_->set_withholds_window(withholds);
+        if (!withholds && state_ == State::open) flush();
+    }
+
+    base::Slice keep(base::View message) { return session_->messages().keep(message); }
+
     void finish(const base::Status& status) {
         if (state_ == State::connecting) return close(status);
         if (state_ != State::open) return;
@@ -144,7 +151,8 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
         if (const auto status = session_->received(*bytes); !status.ok()) return fail(status);
         if (state_ == State::connecting && session_->has_request()) admit();
         deliver_messages();
-        if (state_ == State::open && session_->peer_status()) end(*session_->peer_status());
+        if (state_ == State::open && session_->peer_status() && !is_half_closed_)
+            on_peer_status(*session_->peer_status());
         flush();
         read();
     }
@@ -154,6 +162,7 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
         if (!authorized_.ok()) return finish(authorized_);
         if (session_->method() != options_.method)
             return finish(absl::UnimplementedError("no such method on this connection"));
+        if (*options_.hello_key == '\0') return events_->on_hello({});
         const auto hello = session_->hello();
         if (!hello.ok()) return finish(hello.status());
         events_->on_hello(*hello);
@@ -167,6 +176,11 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
             else return;
         }
         session_->messages().clear();
+    }
+
+    void on_peer_status(const base::Status& status) {
+        is_half_closed_ = !is_client_ && status.ok() && events_->on_half_close();
+        if (!is_half_closed_) end(status);
     }
 
     void end(const base::Status& status) { is_client_ ? close(status) : finish(status); }
@@ -239,6 +253,7 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
     io::Stream* handshaking_ = nullptr;  // owned by the TLS handshake
     std::unique_ptr<io::Stream> stream_;
     std::unique_ptr<io::Timer> timer_;  // the deadline of the current state, or the keepalive
+    bool is_half_closed_ = false;
     bool paused_ = false;
     bool read_deferred_ = false;  // until the pause ends
     bool writing_ = false;
@@ -265,6 +280,10 @@ DirectCall::~DirectCall() { connection_->abandon(); }
 bool DirectCall::writable() { return connection_->writable(); }
 void DirectCall::write(std::vector<base::Slice> pieces) { connection_->write(std::move(pieces)); }
 void DirectCall::set_paused(bool paused) { connection_->set_paused(paused); }
+void DirectCall::set_withholds_window(bool withholds) {
+    connection_->set_withholds_window(withholds);
+}
+base::Slice DirectCall::keep(base::View message) { return connection_->keep(message); }
 void DirectCall::finish(const base::Status& status) { connection_->finish(status); }
 void DirectCall::cancel(const base::Status& reason) { connection_->close(reason); }
 

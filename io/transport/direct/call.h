@@ -14,7 +14,7 @@
 
 namespace transport {
 
-/// A bidirectional gRPC call between two nodes, on a connection of its own. Its shard reads and
+/// A bidirectional gRPC call on a connection of its own. Its shard reads and
 /// writes the socket, so a message never changes threads (decision 35). The peer may be any gRPC
 /// implementation. Used on its shard only; destroying it closes the connection without an event.
 class DirectCall {
@@ -26,6 +26,9 @@ class DirectCall {
         virtual void on_hello(const std::string& /*hello*/) {}
         /// The message is valid until this returns.
         virtual void on_message(base::View) = 0;
+        /// On a server: the client has sent its last message. If this returns true, the call stays
+        /// open until finish(); otherwise it finishes with OK.
+        virtual bool on_half_close() { return false; }
         /// writable() has returned false, and is true now.
         virtual void on_writable() = 0;
         /// The last event: the server's status, or why the connection failed or was closed.
@@ -37,7 +40,8 @@ class DirectCall {
 
     struct Options {
         const char* method;
-        /// The key of the client's hello in the call's metadata. It ends with "-bin".
+        /// The key of the client's hello in the call's metadata. It ends with "-bin". Empty on
+        /// a server: the method has no hello.
         const char* hello_key;
         /// A larger message from the peer ends the call with kResourceExhausted.
         size_t max_message_bytes;
@@ -70,6 +74,10 @@ class DirectCall {
     /// While paused, the socket is not read, and the peer's silence does not end the call. Messages
     /// of a read that has begun are still delivered.
     void set_paused(bool);
+    /// A gentler pause: the peer's flow control stops it within 4 MiB, and pings are still read.
+    void set_withholds_window(bool);
+    /// In on_message(): gives the message an owner, without copying a long one.
+    base::Slice keep(base::View message);
     /// On a server: sends the status after the message in progress. Only on_closed() follows, at
     /// the latest after half a second.
     void finish(const base::Status&);

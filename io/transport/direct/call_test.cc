@@ -84,7 +84,7 @@ class TwoEchoes final : public FollowService, public DirectService {
     explicit TwoEchoes(io::Shard& shard) : shard_(shard) {}
 
     void offer(DirectSocket& socket) override {
-        if (socket.shard != 1) return;
+        if (socket.hint.shard != 1) return;
         shard_.post([this, socket = std::move(socket)]() mutable {
             calls.emplace_back(shard_, std::move(socket));
         });

@@ -22,7 +22,7 @@ base::MutableView MessageBuffer::space() {
     const size_t whole = length ? message_prefix_bytes + std::min(*length, max_message_bytes_) : 0;
     const size_t needed = std::max(whole, held) + read_ahead_bytes;
     peak_ = std::max(peak_, std::bit_ceil(needed));
-    std::unique_ptr<std::byte[]> previous;
+    std::shared_ptr<std::byte[]> previous;
     const std::byte* rest = memory_.get() + begin_;
     if (capacity_ != peak_) {
         previous = std::exchange(memory_, std::make_unique_for_overwrite<std::byte[]>(peak_));
@@ -52,6 +52,13 @@ base::Result<std::optional<base::View>> MessageBuffer::next() {
     const base::View message(memory_.get() + begin_ + message_prefix_bytes, *length);
     begin_ += message_prefix_bytes + *length;
     return message;
+}
+
+base::Slice MessageBuffer::keep(base::View message) {
+    if (message.size() < read_ahead_bytes)
+        return base::Slice(base::Bytes(message.begin(), message.end()));
+    capacity_ = peak_ = 0;
+    return {memory_, message};
 }
 
 }  // namespace transport

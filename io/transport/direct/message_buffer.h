@@ -27,6 +27,9 @@ class MessageBuffer {
     /// The next complete message. kResourceExhausted if it is too large, kInvalidArgument if it is
     /// compressed. After an error, call clear().
     base::Result<std::optional<base::View>> next();
+    /// Gives a message that next() has returned an owner. A short one is copied; a long one keeps
+    /// the memory, and the next space() uses other memory.
+    base::Slice keep(base::View message);
     void clear() { begin_ = end_ = 0; }
     /// Lets the next space() release the memory that only earlier messages needed.
     void allow_shrinking() { peak_ = 0; }
@@ -36,10 +39,10 @@ class MessageBuffer {
     std::optional<size_t> next_length() const;
 
     const size_t max_message_bytes_;
-    std::unique_ptr<std::byte[]> memory_;
-    size_t capacity_ = 0;
-    size_t peak_ = 0;   // the largest capacity needed since allow_shrinking()
-    size_t begin_ = 0;  // of the payload that next() has not returned
+    std::shared_ptr<std::byte[]> memory_;
+    size_t capacity_ = 0;  // 0 once a message has kept the memory
+    size_t peak_ = 0;      // the largest capacity needed since allow_shrinking()
+    size_t begin_ = 0;     // of the payload that next() has not returned
     size_t end_ = 0;
 };
 

@@ -1,8 +1,8 @@
 #pragma once
-#include <cstdint>
 #include <memory>
 
 #include "io/descriptor.h"
+#include "io/transport/direct/shard_hint.h"
 
 namespace transport {
 
@@ -11,7 +11,7 @@ class Security;
 /// An accepted connection, from which nothing has been read.
 struct DirectSocket {
     io::Descriptor socket;
-    uint32_t shard = 0;                        // the client's hint, which may be out of range
+    ShardHint hint;
     std::shared_ptr<const Security> security;  // null: plaintext
 };
 

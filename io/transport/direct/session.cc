@@ -79,6 +79,7 @@ struct Http2Session::Callbacks {
     }
     static int on_payload(nghttp2_session*, uint8_t, int32_t, const uint8_t* data, size_t size,
                           void* user) {
+        of(user).unconsumed_bytes_ += size;
         if (of(user).peer_status_) return 0;  // the text of an error page
         const base::View payload = raw_view(data, size);
         of(user).messages_.append(payload);
@@ -144,6 +145,7 @@ struct Http2Session::Callbacks {
         nghttp2_session_callbacks_set_send_data_callback(table, send_payload);
         // gRPC's library may send a grpc-message that ends with a space, which HTTP forbids.
         nghttp2_option_set_no_http_messaging(option, 1);
+        nghttp2_option_set_no_auto_window_update(option, 1);
         nghttp2_session* session = nullptr;
         const auto make =
             self.is_client_ ? nghttp2_session_client_new2 : nghttp2_session_server_new2;
@@ -314,8 +316,12 @@ void Http2Session::ping() {
 }
 
 base::Result<std::vector<io::Piece>> Http2Session::take_output() {
+    if (!withholds_window_ && unconsumed_bytes_ > 0) {
+        nghttp2_session_consume(session_.get(), stream_id_, std::exchange(unconsumed_bytes_, 0));
+        need_nghttp2();
+    }
     if (nghttp2_has_work_) RETURN_IF_ERROR(run_nghttp2());
-    if (unreturned_bytes_ >= max_unreturned_bytes) return_window();
+    if (!withholds_window_ && unreturned_bytes_ >= max_unreturned_bytes) return_window();
     seal_copies();
     return std::exchange(output_, {});
 }

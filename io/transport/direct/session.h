@@ -64,6 +64,8 @@ class Http2Session {
     /// On a server: ends the call after the message in progress.
     void finish(const base::Status&);
     void ping();
+    /// While set, the peer is granted no more window, so it can send at most `window_bytes`.
+    void set_withholds_window(bool withholds) { withholds_window_ = withholds; }
     /// Removes and returns the bytes to send, as far as flow control allows.
     base::Result<std::vector<io::Piece>> take_output();
 
@@ -109,6 +111,8 @@ class Http2Session {
     bool follows_data_frame_ = false;
     /// Payload received without nghttp2, for which the peer's windows are yet to be raised.
     size_t unreturned_bytes_ = 0;
+    size_t unconsumed_bytes_ = 0;  // likewise, received through nghttp2
+    bool withholds_window_ = false;
 
     bool nghttp2_has_work_ = true;
     /// Payload that may be sent without nghttp2; 0 while that has work.

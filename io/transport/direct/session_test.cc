@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <map>
 #include <random>
 #include <string>
@@ -72,6 +73,7 @@ class Http2SessionTest : public testing::Test {
                 ASSIGN_OR_RETURN(const auto message, to.messages().next());
                 if (!message) break;
                 messages.emplace_back(base::as_text(*message));
+                if (on_message) on_message(*message);
             }
         }
         return base::ok();
@@ -93,6 +95,7 @@ class Http2SessionTest : public testing::Test {
         Http2Session::for_server("hello-bin", max_message_bytes);
     size_t read_bytes = SIZE_MAX;
     std::vector<std::string> messages;
+    std::function<void(base::View)> on_message;
 };
 
 TEST_F(Http2SessionTest, TheServerGetsTheMethodAndTheHello) {
@@ -174,6 +177,48 @@ TEST_F(Http2SessionTest, ShortAndLongMessagesAndPingsMixOverManyWindows) {
     const size_t in_flight = output_of(*server).size();
     EXPECT_GT(in_flight, Http2Session::window_bytes / 3);
     EXPECT_LT(in_flight, Http2Session::window_bytes + 1000);
+}
+
+TEST_F(Http2SessionTest, AWithheldWindowStopsThePeerUntilItIsReleased) {
+    ASSERT_TRUE(exchange().ok());
+    for (const size_t size : {size_t{1000}, size_t{100'000}}) {
+        const base::Slice message = base::slice_of(patterned(size));
+        server->set_withholds_window(true);
+        size_t sent = 0;
+        for (; client->can_send(); ++sent) {
+            ASSERT_LE(sent * size, size_t{Http2Session::window_bytes});
+            client->send({message});
+            ASSERT_TRUE(exchange().ok());
+        }
+        EXPECT_EQ(messages.size(), sent - 1);
+        client->ping();
+        ASSERT_TRUE(feed(*server, output_of(*client)).ok());
+        const std::string pong = output_of(*server);
+        EXPECT_FALSE(pong.empty());
+        ASSERT_TRUE(feed(*client, pong).ok());
+        server->set_withholds_window(false);
+        ASSERT_TRUE(exchange().ok());
+        EXPECT_EQ(std::exchange(messages, {}).size(), sent);
+    }
+}
+
+TEST_F(Http2SessionTest, KeptMessagesOutliveLaterReadsAndLongOnesAreNotCopied) {
+    ASSERT_TRUE(exchange().ok());
+    std::vector<std::string> sent;
+    std::string wire;
+    for (const size_t size : {200'000u, 10u, 40'000u, 200'000u, 0u, 3000u}) {
+        sent.emplace_back(size, static_cast<char>('a' + sent.size()));
+        client->send({base::slice_of(sent.back())});
+        wire += output_of(*client);
+    }
+    std::vector<base::Slice> kept;
+    on_message = [&](base::View message) {
+        kept.push_back(server->messages().keep(message));
+        EXPECT_EQ(kept.back().bytes().data() == message.data(), message.size() >= 40'000);
+    };
+    ASSERT_TRUE(feed(*server, wire).ok());
+    ASSERT_EQ(kept.size(), sent.size());
+    for (size_t i = 0; i < sent.size(); ++i) EXPECT_TRUE(base::as_text(kept[i].bytes()) == sent[i]);
 }
 
 TEST_F(Http2SessionTest, ShortFramesBeyondTheWindowEndTheConnection) {
@@ -296,7 +341,7 @@ TEST_F(Http2SessionTest, AnotherProtocolIsAnError) {
 
 TEST_F(Http2SessionTest, TheFirstBytesHaveTheShardHint) {
     const std::string first = output_of(*client);
-    EXPECT_EQ(find_shard_hint(base::as_bytes(first)), 3u);
+    EXPECT_EQ(find_shard_hint(base::as_bytes(first)), ShardHint{.shard = 3});
     for (size_t size = 0; size < 39; ++size)
         EXPECT_EQ(find_shard_hint(base::as_bytes(first).first(size)), std::nullopt);
     const auto other = Http2Session::for_client("hello-bin", 1, {.authority = "host:1"});
@@ -308,7 +353,11 @@ TEST(ShardHintTest, AClientHelloNamesTheShardAsAProtocol) {
         return find_shard_hint(base::as_bytes("\x16\3\1" + protocols));
     };
     const std::string name = shard_protocol_name(12);
-    EXPECT_EQ(hint("\2h2" + std::string(1, static_cast<char>(name.size())) + name + "34"), 12u);
+    EXPECT_EQ(hint("\2h2" + std::string(1, static_cast<char>(name.size())) + name + "34"),
+              ShardHint{.shard = 12});
+    const std::string flagged = shard_protocol_name(transaction_stream_flag | 12);
+    EXPECT_EQ(hint(static_cast<char>(flagged.size()) + flagged),
+              (ShardHint{StreamKind::transactions, 12}));
     EXPECT_EQ(hint("\2h2"), std::nullopt);
     EXPECT_EQ(hint("\2" + name), std::nullopt);
     EXPECT_EQ(hint("\x7f" + name + "99999999999"), std::nullopt);
