@@ -119,5 +119,16 @@ TEST(BackgroundThrottleTest, CallersShareTheRateAndSaveUpNoBurst) {
     EXPECT_EQ(throttle.spend(kMinRate, 60'000), 60'990);
 }
 
+TEST(BackgroundThrottleTest, OtherWorkWaitsForACatchUpButNotTheReverse) {
+    io::FakeShards shards;
+    BackgroundThrottle throttle(1);
+    throttle.record_produce(shards.at(0), 5ms);
+    throttle.tick(shards.at(0));
+    EXPECT_EQ(throttle.spend(10 * kMinRate, 0), 10'000);
+    EXPECT_EQ(throttle.spend_on_catch_up(kMinRate, 0), 1000);
+    EXPECT_EQ(throttle.spend_on_catch_up(kMinRate, 0), 2000);
+    EXPECT_EQ(throttle.spend(kMinRate, 0), 13'000);
+}
+
 }  // namespace
 }  // namespace replication

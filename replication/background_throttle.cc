@@ -31,11 +31,22 @@ void BackgroundThrottle::end_interval(base::InstantMs now) {
 base::InstantMs BackgroundThrottle::spend(uint64_t bytes, base::InstantMs now) {
     const std::scoped_lock lock(mutex_);
     interval_bytes_ += static_cast<int64_t>(bytes);
+    return charge(paid_until_ms_, bytes, now);
+}
+
+base::InstantMs BackgroundThrottle::spend_on_catch_up(uint64_t bytes, base::InstantMs now) {
+    spend(bytes, now);
+    const std::scoped_lock lock(mutex_);
+    return charge(catch_up_paid_until_ms_, bytes, now);
+}
+
+base::InstantMs BackgroundThrottle::charge(double& paid_until_ms, uint64_t bytes,
+                                           base::InstantMs now) const {
     const auto rate = rate_.bytes_per_s();
     if (!rate) return now;
-    paid_until_ms_ = std::max(paid_until_ms_, static_cast<double>(now - kMaxBurstMs)) +
-                     static_cast<double>(bytes) * 1000 / static_cast<double>(*rate);
-    return std::max(now, static_cast<base::InstantMs>(paid_until_ms_));
+    paid_until_ms = std::max(paid_until_ms, static_cast<double>(now - kMaxBurstMs)) +
+                    static_cast<double>(bytes) * 1000 / static_cast<double>(*rate);
+    return std::max(now, static_cast<base::InstantMs>(paid_until_ms));
 }
 
 std::optional<int64_t> BackgroundThrottle::bytes_per_s() const {

@@ -29,6 +29,9 @@ class BackgroundThrottle {
 
     /// Counts a step of background work, and returns the earliest time for the caller's next one.
     base::InstantMs spend(uint64_t bytes, base::InstantMs now);
+    /// Like spend(), but waits for no other kind of work: a partition is under-replicated
+    /// meanwhile.
+    base::InstantMs spend_on_catch_up(uint64_t bytes, base::InstantMs now);
     /// Nullopt if there is no limit.
     std::optional<int64_t> bytes_per_s() const;
     void set_min_bytes_per_s(int64_t);
@@ -45,6 +48,9 @@ class BackgroundThrottle {
     };
 
     void end_interval(base::InstantMs now);
+    /// Advances `paid_until_ms` by the time that the bytes take, and returns it. Requires the
+    /// mutex.
+    base::InstantMs charge(double& paid_until_ms, uint64_t bytes, base::InstantMs now) const;
 
     std::vector<Produces> by_shard_;
     mutable std::mutex mutex_;  // guards the rest
@@ -52,7 +58,8 @@ class BackgroundThrottle {
     std::optional<base::InstantMs> interval_began_;
     Produces interval_produces_;
     int64_t interval_bytes_ = 0;
-    double paid_until_ms_ = 0;
+    double paid_until_ms_ = 0;  // for all work
+    double catch_up_paid_until_ms_ = 0;
 };
 
 }  // namespace replication

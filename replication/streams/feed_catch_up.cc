@@ -107,7 +107,8 @@ void Feed::spend_background(Entry& entry, const Partition& here, uint64_t bytes)
     const uint64_t free = std::min(bytes, growth_bytes_);
     growth_bytes_ -= free;
     if (bytes > free)
-        yield_until_ = world_.partitions.background().spend(bytes - free, world_.home.now());
+        yield_until_ =
+            world_.partitions.background().spend_on_catch_up(bytes - free, world_.home.now());
 }
 
 /// The entry keeps its turn.
