@@ -2,6 +2,7 @@
 
 #include <grpcpp/support/byte_buffer.h>
 
+#include <chrono>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -9,6 +10,7 @@
 #include <utility>
 
 #include "broker/rpc/produce_stream.h"
+#include "io/transport/connection.h"
 #include "io/transport/direct/call.h"
 #include "io/transport/server.h"
 #include "replication/streams/buffers.h"
@@ -17,10 +19,14 @@ namespace broker::rpc {
 
 namespace {
 
+/// The broker pings first, so the client never has to. On a slow link its ping would wait behind a
+/// large batch, and time out.
 constexpr transport::DirectCall::Options produce_stream_options{
     .method = "/moldau.broker.v1.Broker/ProduceStream",
     .hello_key = "",
-    .max_message_bytes = transport::max_request_bytes};
+    .max_message_bytes = transport::max_request_bytes,
+    .keepalive_time = transport::client_keepalive_time / 2,
+    .keepalive_timeout = std::chrono::seconds(3)};
 
 /// Deletes itself when its connection has closed.
 ///

@@ -80,15 +80,15 @@ void ProduceStream::go_on() {
 }
 
 void ProduceStream::place_next() {
-    ProduceAsk ask = std::move(unplaced_.asks.all[unplaced_.next++]);
-    const size_t weight = unplaced_.asks.bundled
+    ProduceAsk ask = std::move(unplaced_.requests.all[unplaced_.next++]);
+    const size_t weight = unplaced_.requests.bundled
                               ? std::clamp<size_t>(ask.batch.size() >> 10, 1, kFullWeight)
                               : kFullWeight;
     const auto produce =
         std::make_shared<Produce>(host_, client_, std::move(ask), unplaced_.message);
-    if (unplaced_.next == unplaced_.asks.all.size()) unplaced_ = {};
+    if (unplaced_.next == unplaced_.requests.all.size()) unplaced_ = {};
     const Id id = first_id_ + slots_.size();
-    slots_.push_back({.produce = produce, .answer = std::nullopt, .weight = kFullWeight});
+    slots_.push_back({.produce = produce, .result = std::nullopt, .weight = kFullWeight});
     weight_ += kFullWeight;
     placing_ = true;
     produce->place([this, id](Answer answer) { done(id, std::move(answer)); },
@@ -142,7 +142,7 @@ void ProduceStream::advance(Lane& lane) {
 void ProduceStream::done(Id id, Answer answer) {
     if (finished_) return;
     Slot& ended = slot(id);
-    ended.answer = std::move(answer);
+    ended.result = std::move(answer);
     const auto produce = std::exchange(ended.produce, nullptr);
     window_.complete(ended.bytes, shard().now());
     if (ended.in_lane) leave_lane(*produce);
@@ -159,8 +159,8 @@ void ProduceStream::leave_lane(const Produce& produce) {
 }
 
 void ProduceStream::write() {
-    if (writing_ || finished_ || slots_.empty() || !slots_.front().answer) return;
-    if (!has_reply()) return transport_.end_stream(base::Status(slots_.front().answer->status));
+    if (writing_ || finished_ || slots_.empty() || !slots_.front().result) return;
+    if (!has_reply()) return transport_.end_stream(base::Status(slots_.front().result->status));
     const bool first = first_id_ == 0;
     base::Bytes message = take_reply();
     if (bundles_ && has_reply()) message = bundle_behind(message);
@@ -171,11 +171,11 @@ void ProduceStream::write() {
 
 /// For the oldest request.
 bool ProduceStream::has_reply() const {
-    return !slots_.empty() && slots_.front().answer && slots_.front().answer->status.ok();
+    return !slots_.empty() && slots_.front().result && slots_.front().result->status.ok();
 }
 
 base::Bytes ProduceStream::take_reply() {
-    const auto reply = transport::from_grpc(*slots_.front().answer->reply);
+    const auto reply = transport::from_grpc(*slots_.front().result->reply);
     weight_ -= slots_.front().weight;
     slots_.pop_front();
     ++first_id_;

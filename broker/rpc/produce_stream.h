@@ -43,7 +43,7 @@ class ProduceStream {
 
     struct Slot {
         std::shared_ptr<Produce> produce;
-        std::optional<Answer> answer;
+        std::optional<Answer> result;
         bool in_lane = false;
         size_t weight = 0;
         size_t bytes = 0;  // in the window
@@ -51,7 +51,7 @@ class ProduceStream {
     /// Of the message that was read last.
     struct Unplaced {
         std::shared_ptr<Message> message;  // null: none is left
-        ProduceAsks asks;
+        ProduceAsks requests;
         size_t next = 0;
     };
     /// The requests for one partition. Those that are appended here may be in work side by side,

@@ -42,7 +42,8 @@ std::shared_ptr<grpc::Channel> connect(const std::string& address,
     arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
     arguments.SetInt(GRPC_ARG_HTTP2_MAX_FRAME_SIZE, transport::bulk_frame_bytes);
     // Detects a hung broker after five seconds.
-    arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, 2000);
+    arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS,
+                     static_cast<int>(transport::client_keepalive_time.count()));
     arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 3000);
     arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 100);
     arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);

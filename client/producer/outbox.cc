@@ -85,7 +85,8 @@ bool Outbox::put(std::string_view name, const moldau::Message& message, moldau::
     validate_message(name, message);
     if (RecordBuffer::max_encoded_size(message) > kMaxRecordBytes)
         throw error("record for " + std::string(name),
-                    {ErrorCode::message_too_large, "it has more than 16 MiB"});
+                    {ErrorCode::message_too_large,
+                     "it has more than 16 MiB, the client's limit for any topic"});
     // A report that blocks stalls all partitions.
     Deadline deadline{
         may_block ? options_.max_block : std::min(options_.max_block, kMaxBlockInReport),
