@@ -44,7 +44,7 @@ void PartitionLog::keep(std::span<const base::View> pieces) {
     const uint64_t at = active().bytes();  // does not include `pieces` yet
     const bool follows = kept_.cuts == truncations_ && kept_.from + kept_.bytes.size() == at;
     if (!follows || kept_.bytes.empty()) kept_ = {at, truncations_, {}};
-    // Part of a tail is of no use.
+    // A tail is either kept whole, or read back whole.
     if (kept_.from != (in_flight_ ? in_flight_->mark : durable_).position) return;
     if (kept_.bytes.size() + size > max_kept_bytes) {
         kept_.bytes = {};
