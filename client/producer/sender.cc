@@ -28,9 +28,14 @@ constexpr base::InstantMs kIdentityRetryMs = 200;
 constexpr base::InstantMs kMetadataRetryMs = 50;
 /// How often a topic in use is checked for new partitions.
 constexpr base::InstantMs kMetadataRefreshMs = 60'000;
-/// A tick visits every active partition. With thousands of them, a tick per record and per reply
-/// would use all the CPU, so ticks are spaced by one millisecond per this many partitions.
 constexpr size_t kPartitionsPerMs = 250;
+
+/// A tick visits every active partition. With thousands of them, a tick per record and per reply
+/// would use all the CPU, so the loop gets at least as much time for replies as the tick took.
+base::InstantMs pause_after_tick_ms(size_t partitions, base::InstantMs took_ms) {
+    const auto min_ms = static_cast<base::InstantMs>(partitions / kPartitionsPerMs);
+    return min_ms == 0 ? 0 : std::max(min_ms, took_ms);
+}
 
 std::string label(const Partition& partition) {
     return partition_label(partition.topic.name, partition.index);
@@ -169,7 +174,6 @@ base::InstantMs Sender::tick() {
     if (now < next_tick_at_) return next_tick_at_;
     wake_at_ = now + kMaxTickIntervalMs;
     active_ = outbox_.collect(now, wake_at_);
-    next_tick_at_ = now + static_cast<base::InstantMs>(active_.size() / kPartitionsPerMs);
     if (active_.empty()) return now + kIdleTickIntervalMs;
     if (coordinator_ != nullptr) identity_ = outbox_.producer();
     watch_brokers(now);
@@ -181,6 +185,8 @@ base::InstantMs Sender::tick() {
             refresh_leaders(partition->topic, now);
     }
     watch_streams(now);
+    const auto end = monotonic_ms();
+    next_tick_at_ = end + pause_after_tick_ms(active_.size(), end - now);
     return wake_at_;
 }
 
