@@ -32,9 +32,8 @@ void Replica::time_followers(Leader& leader, InstantMs now) {
 
 /// One that only catches up is not put on probation: nobody has waited for it.
 void Replica::judge_pace(Peer& peer, InstantMs now) const {
-    const InstantMs late_ms = peer.pace.late_for(options_.slow_ms, now);
-    const bool on_probation = peer.probation.running();
-    if (on_probation ? late_ms > 0 : peer.in_isr && late_ms >= options_.slow_for_ms) {
+    const bool is_judged = peer.in_isr || peer.probation.running();
+    if (is_judged && peer.pace.late_for(options_.slow_ms, now) >= options_.slow_for_ms) {
         peer.probation.restart(options_.probation, now);
         peer.pace = {};
     }

@@ -67,6 +67,13 @@ TEST_F(PaceTest, ALateFollowerLeavesAndReturnsLaterEachTime) {
     }
 }
 
+TEST_F(PaceTest, AFollowerThatIsLateOnlyNowAndThenReturns) {
+    for (int i = 0; i < 4; ++i) write(5, 600);
+    ASSERT_EQ(isr(), (Ids{me, b}));
+    for (int i = 0; i < 40; ++i) write(5, i % 2 == 0 ? 10 : 600);
+    EXPECT_EQ(isr(), (Ids{me, b, c}));
+}
+
 TEST_F(PaceTest, NothingWaitsForAFollowerOnProbation) {
     for (int i = 0; i < 4; ++i) write(5, 600);
     append(log.next + 1);
