@@ -73,6 +73,13 @@ def test_simulations_leave_processors_to_the_other_tests():
     assert pool.next_job([simulation], [simulation] * 2, cpus=2) is None
 
 
+def test_chaos_leaves_room_for_fewer_jobs():
+    chaos, other = (job.Job("cli", name, job.Kind.PYTEST, []) for name in (*pool.WEIGHTS, "other"))
+    assert (ROOT / chaos.name).exists()
+    assert pool.next_job([other], [other] * 5, cpus=2) == other
+    assert pool.next_job([other], [chaos] + [other] * 4, cpus=2) is None
+
+
 def test_no_simulation_is_declared_with_random_seeds():
     files = subprocess.run(["git", "ls-files", "*CMakeLists.txt", "*.cmake", "*sim_test.cc"], cwd=ROOT, text=True,
                            capture_output=True, check=True).stdout.split()

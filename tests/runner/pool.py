@@ -11,16 +11,21 @@ from tests.runner.job import Job, Outcome, run
 from tests.runner.results import Count
 
 CPUS = len(os.sched_getaffinity(0))
+JOBS_PER_CPU = 3
 PROGRESS_SECONDS = 15
+# Jobs that count as several. The load of test_chaos does not slow down on a busy machine; its cluster falls behind.
+WEIGHTS = {"tests/cluster/lab/test_chaos.py": 2}
 
 
 def worker_count() -> int:
     """Most tests mostly wait. In a shared network each worker needs a range of ports."""
-    return min(3 * CPUS, ports.RANGES if namespaces.why_unavailable() else 16)
+    return min(JOBS_PER_CPU * CPUS, ports.RANGES if namespaces.why_unavailable() else 16)
 
 
 def next_job(pending: Sequence[Job], running: Sequence[Job], cpus: int = CPUS) -> Job | None:
     """Simulations never wait, so they get half of the processors while other tests remain, and then all."""
+    if sum(WEIGHTS.get(job.name, 1) for job in running) >= JOBS_PER_CPU * cpus:
+        return None
     simulation = next((job for job in pending if job.group == "sim"), None)
     other = next((job for job in pending if job.group != "sim"), None)
     max_simulations = max(cpus // 2, 1) if other else cpus
