@@ -2,7 +2,7 @@ moldau_library(kafka_client
     COLD
         access.cc channel.cc cluster.cc connection.cc endpoint.cc login.cc offsets.cc secret.cc settings.cc
         token_request.cc token_source.cc transport.cc
-    DEPS base config identity io kafka tls absl::strings CURL::libcurl nlohmann_json::nlohmann_json)
+    DEPS base config identity io kafka tls http_client absl::strings nlohmann_json::nlohmann_json)
 target_compile_definitions(moldau_kafka_client PRIVATE MOLDAU_VERSION="${PROJECT_VERSION}")
 
 moldau_test(kafka_client_test

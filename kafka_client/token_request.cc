@@ -1,13 +1,8 @@
-#include <curl/curl.h>
-
 #include <algorithm>
-#include <array>
-#include <memory>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/numbers.h"
-#include "base/check.h"
-#include "io/tls/curl.h"
+#include "io/http/transfer.h"
 #include "kafka/printable.h"
 #include "kafka_client/token_source.h"
 
@@ -15,39 +10,12 @@ namespace kafka_client {
 namespace {
 
 constexpr size_t max_token_response_bytes = 256 << 10;
-constexpr long token_timeout_seconds = 10;
 
-size_t append_token_response(const char* bytes, size_t, size_t size, void* to) {
-    auto& body = *static_cast<std::string*>(to);
-    if (body.size() + size > max_token_response_bytes) return 0;  // fails the transfer
-    body.append(bytes, size);
-    return size;
-}
-
-std::string form_of(CURL* curl, const TokenEndpoint& endpoint) {
+base::Bytes form_of(const TokenEndpoint& endpoint) {
     std::string form = "grant_type=client_credentials";
-    if (endpoint.scope.empty()) return form;
-    const std::unique_ptr<char, decltype(&curl_free)> scope(
-        curl_easy_escape(curl, endpoint.scope.c_str(), 0), &curl_free);
-    CHECK(scope != nullptr);
-    return form + "&scope=" + scope.get();
-}
-
-/// Like curl_easy_perform(), but notices a cancellation within milliseconds: a shard waits for it.
-CURLcode perform(CURL* curl, const std::atomic<bool>& cancelled) {
-    constexpr int poll_ms = 5;
-    const std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi(curl_multi_init(),
-                                                                      &curl_multi_cleanup);
-    CHECK(multi != nullptr);
-    curl_multi_add_handle(multi.get(), curl);
-    int running = 0;
-    while (curl_multi_perform(multi.get(), &running) == CURLM_OK && running > 0 && !cancelled)
-        curl_multi_poll(multi.get(), nullptr, 0, poll_ms, nullptr);
-    int queued = 0;
-    const CURLMsg* message = curl_multi_info_read(multi.get(), &queued);
-    const CURLcode code = message != nullptr ? message->data.result : CURLE_ABORTED_BY_CALLBACK;
-    curl_multi_remove_handle(multi.get(), curl);
-    return code;
+    if (!endpoint.scope.empty()) form += "&scope=" + http::percent_encode(endpoint.scope);
+    const base::View bytes = base::as_bytes(form);
+    return {bytes.begin(), bytes.end()};
 }
 
 std::string string_in(const nlohmann::json& object, const char* key) {
@@ -67,7 +35,7 @@ int64_t lifetime_ms_in(const nlohmann::json& object) {
 }
 
 /// Errors quote only the issuer's error code: a client chose the URL, and must not read through it.
-base::Result<IssuedToken> parse_token_response(long http_status, const std::string& body) {
+base::Result<IssuedToken> parse_token_response(int http_status, std::string_view body) {
     const auto json = nlohmann::json::parse(body, nullptr, /*allow_exceptions=*/false);
     if (http_status == 200) {
         IssuedToken token{string_in(json, "access_token"), lifetime_ms_in(json)};
@@ -86,33 +54,20 @@ base::Result<IssuedToken> parse_token_response(long http_status, const std::stri
 
 base::Result<IssuedToken> request_token(const TokenEndpoint& endpoint,
                                         const std::atomic<bool>& cancelled) {
-    std::string body;
-    std::array<char, CURL_ERROR_SIZE> error{};
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> owner(curl_easy_init(),
-                                                                    &curl_easy_cleanup);
-    CURL* curl = owner.get();
-    CHECK(curl != nullptr);
-    curl_easy_setopt(curl, CURLOPT_URL, endpoint.url.c_str());
-    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    curl_easy_setopt(curl, CURLOPT_USERNAME, endpoint.client_id.c_str());
-    curl_easy_setopt(curl, CURLOPT_PASSWORD, endpoint.client_secret.c_str());
-    curl_easy_setopt(curl, CURLOPT_COPYPOSTFIELDS, form_of(curl, endpoint).c_str());
-    curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);  // doesn't wait for a name lookup
-    curl_easy_setopt(curl, CURLOPT_TIMEOUT, token_timeout_seconds);
-    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, error.data());
-    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, &append_token_response);
-    curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
-    io::tls::use_stores(curl, endpoint.tls);
-    if (const CURLcode code = perform(curl, cancelled); code != CURLE_OK)
-        return base::unavailable(std::string("can't reach the token endpoint: ") +
-                                 (error.front() != '\0' ? error.data() : curl_easy_strerror(code)) +
-                                 (code == CURLE_PEER_FAILED_VERIFICATION
+    http::Transfer transfer(endpoint.tls);
+    curl_easy_setopt(transfer.handle(), CURLOPT_USERNAME, endpoint.client_id.c_str());
+    curl_easy_setopt(transfer.handle(), CURLOPT_PASSWORD, endpoint.client_secret.c_str());
+    const auto response = transfer.run({.method = "POST",
+                                        .url = endpoint.url,
+                                        .body = form_of(endpoint),
+                                        .max_response_bytes = max_token_response_bytes},
+                                       &cancelled);
+    if (response.code != CURLE_OK)
+        return base::unavailable("can't reach the token endpoint: " + response.error +
+                                 (response.code == CURLE_PEER_FAILED_VERIFICATION
                                       ? "\nName its certificate authority in https.ca.location."
                                       : ""));
-    long http_status = 0;
-    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &http_status);
-    return parse_token_response(http_status, body);
+    return parse_token_response(response.status, base::as_text(response.body));
 }
 
 }  // namespace kafka_client

@@ -1,0 +1,9 @@
+moldau_library(object_store
+    COLD credentials.cc folder_store.cc location.cc s3_store.cc signature.cc xml.cc
+    DEPS base identity io http_client absl::random_random absl::strings absl::time Boost::headers OpenSSL::Crypto
+        spdlog::spdlog)
+
+moldau_test(object_store_test
+    SOURCES credentials_test.cc folder_store_test.cc location_test.cc s3_store_test.cc signature_test.cc
+    DEPS object_store http
+    THREADS)
