@@ -86,7 +86,7 @@ moldau_library(broker
         replicas/deleted_space.cc replicas/load_reporter.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
         rpc/consumer_member.cc rpc/donors.cc rpc/member_broker.cc rpc/share_member.cc
-        settings.cc
+        settings.cc metrics/of_bucket.cc tiering/bucket_setup.cc tiering/tiers.cc
     APART ${console_files} network/request_limits.cc
     DEPS
         kafka_client link_sync links schema_remote
@@ -94,7 +94,7 @@ moldau_library(broker
         share_leader registry_api registry_core
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map
         absl::flat_hash_set absl::random_random absl::synchronization absl::time nlohmann_json::nlohmann_json
-        CURL::libcurl PkgConfig::prometheus regex spdlog::spdlog share_coordinator)
+        http_client tiering PkgConfig::prometheus regex spdlog::spdlog share_coordinator)
 target_compile_definitions(moldau_broker PUBLIC MOLDAU_VERSION="${PROJECT_VERSION}")
 
 moldau_test(broker_test

@@ -18,7 +18,7 @@ moldau_library(cli_schemas
     COLD
         schemas/import_plan.cc schemas/record_codec.cc schemas/registry_client.cc schemas/schema_file.cc
         schemas/settings.cc schemas/snapshot.cc schemas/transport.cc
-    DEPS cli_survey schema_remote CURL::libcurl)
+    DEPS cli_survey schema_remote http_client)
 
 moldau_test(cli_schemas_test
     SOURCES
@@ -66,7 +66,7 @@ moldau_library(cli
         links/link_view.cc links/link_wait.cc links/log_cursor.cc links/rights_verify.cc links/source_survey.cc
         commands/link_reverse.cc links/reversal_plan.cc
         help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
-        local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
+        local/bucket.cc local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
         local/discovery.cc local/port_claim.cc local/properties.cc local/variables.cc commands/local_logs.cc
         node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc
         node/image_users.cc node/logging.cc node/own_node.cc node/service_manager.cc

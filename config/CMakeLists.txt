@@ -2,7 +2,7 @@ moldau_library(config
     SOURCES
         group_settings.cc property_text.cc topic_options.cc view.cc
     COLD
-        balancer_options.cc group_options.cc
+        balancer_options.cc bucket_options.cc group_options.cc
         broker_options.cc coordinator_options.cc described_config.cc difference_rows.cc differences.cc environment.cc
         foreign_options.cc idle_options.cc listener_key.cc listener_options.cc listener_security.cc listener_view.cc
         listeners.cc migration.cc option_rules.cc options_doc.cc properties.cc security_options.cc server_properties.cc

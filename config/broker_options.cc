@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "config/balancer_options.h"
+#include "config/bucket_options.h"
 #include "config/coordinator_options.h"
 #include "config/differences.h"
 #include "config/group_options.h"
@@ -432,6 +433,8 @@ std::vector<Option> logs() {
               "As log.retention.ms and log.retention.minutes, which take precedence.")
             .at_least(-1),
         topic_default("log.retention.bytes"),
+        topic_default("log.local.retention.ms"),
+        topic_default("log.local.retention.bytes"),
         int64("log.retention.check.interval.ms", 300'000,
               "Interval between retention checks; the first comes after 30 s at most.")
             .at_least(1),
@@ -510,9 +513,9 @@ std::vector<Option> compaction() {
 
 base::OptionTable table() {
     std::vector<Option> all;
-    for (auto part :
-         {identity(), network(), schema_registry(), topics(), logs(), compaction(),
-          coordinator_options(), group_broker_options(), balancer_options(), security_options()})
+    for (auto part : {identity(), network(), schema_registry(), topics(), logs(), compaction(),
+                      coordinator_options(), group_broker_options(), balancer_options(),
+                      bucket_options(), security_options()})
         for (auto& option : part) all.push_back(std::move(option));
     return base::OptionTable(std::move(all));
 }

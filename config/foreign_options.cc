@@ -15,6 +15,7 @@ constexpr auto kIgnored = Foreign::Answer::ignored;
 constexpr auto kRefused = Foreign::Answer::refused;
 constexpr std::string_view kNoneSuch = "there is no such option";
 constexpr std::string_view kOwnLogin = "brokers prove themselves by certificates";
+constexpr std::string_view kTieringIsBuiltIn = "tiered storage is built in, see bucket.url";
 constexpr std::string_view kNoPlugins = "it names a Java class; leave it out if you can do without";
 constexpr std::string_view kOldAddress =
     "say it in listeners and advertised.listeners, as PLAINTEXT://HOST:PORT";
@@ -57,14 +58,12 @@ constexpr ForeignRow kForeign[] = {
     {"port", kRefused, kOldAddress, "listeners"},
     {"advertised.host.name", kRefused, kOldAddress, "advertised.listeners"},
     {"advertised.port", kRefused, kOldAddress, "advertised.listeners"},
-    {"remote.log.storage.system.enable", kRefused,
-     "tiered storage is not served; leave it out, and have disks for all that is to be kept"},
-    {"remote.*", kIgnored, "tiered storage is not served"},
-    {"follower.fetch.last.tiered.offset.enable", kIgnored, "tiered storage is not served"},
-    {"rlmm.config.*", kIgnored, "tiered storage is not served"},
-    {"rsm.config.*", kIgnored, "tiered storage is not served"},
-    {"log.local.*", kIgnored, "tiered storage is not served"},
-    {"log.remote.*", kIgnored, "tiered storage is not served"},
+    {"remote.*", kIgnored, kTieringIsBuiltIn},
+    {"follower.fetch.last.tiered.offset.enable", kIgnored, "a new replica copies the local log"},
+    {"rlmm.config.*", kIgnored, kTieringIsBuiltIn},
+    {"rsm.config.*", kIgnored, kTieringIsBuiltIn},
+    {"log.local.*", kIgnored, kTieringIsBuiltIn},
+    {"log.remote.*", kIgnored, kTieringIsBuiltIn},
     {"group.consumer.*", kIgnored, "groups live on the shards"},
     {"group.share.enable", kIgnored, "the feature share.version enables share groups"},
     {"group.share.max.groups", kIgnored, "the number of groups has a fixed bound"},

@@ -39,11 +39,9 @@ std::vector<Option> idle_group_options() {
 }
 
 std::vector<Option> tiered_storage_options() {
-    const char* const why = "tiered storage is not served";
+    const char* const why = "tiered storage has its own pace and limits here";
     return {
         boolean("follower.fetch.last.tiered.offset.enable", false, why),
-        int64("log.local.retention.ms", -2, why).at_least(-2),
-        int64("log.local.retention.bytes", -2, why).at_least(-2),
         int64("log.remote.copy.lag.ms", 0, why).at_least(-1),
         int64("log.remote.copy.lag.bytes", 0, why).at_least(-1),
         int64("remote.log.index.file.cache.total.size.bytes", int64_t{1} << 30, why).at_least(1),
@@ -53,8 +51,6 @@ std::vector<Option> tiered_storage_options() {
         int32("remote.log.manager.expiration.thread.pool.size", 10, why).at_least(-1),
         int32("remote.log.manager.follower.thread.pool.size", 2, why).at_least(-1),
         int32("remote.log.reader.threads", 10, why).at_least(1),
-        int32("remote.fetch.max.wait.ms", 500, why).at_least(1),
-        int64("remote.list.offsets.request.timeout.ms", 30'000, why).at_least(1),
     };
 }
 
@@ -92,7 +88,6 @@ std::vector<Option> idle_security_options() {
 /// Options that are read-only in Kafka too.
 std::vector<Option> idle_static_options() {
     return {
-        boolean("remote.log.storage.system.enable", false, "tiered storage is not served"),
         string("ssl.keystore.type", "JKS", kTypeFromContent),
         string("ssl.truststore.type", "JKS", kTypeFromContent),
         string("sasl.server.callback.handler.class", std::nullopt,

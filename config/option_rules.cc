@@ -12,10 +12,7 @@ namespace {
 struct RestrictionRow {
     std::string_view option, neutral_value, why;
 };
-constexpr std::string_view kNoTieredStorage = "tiered storage is not served";
 constexpr RestrictionRow kUnsupportedFeatures[] = {
-    {"remote.storage.enable", "false", kNoTieredStorage},
-    {"remote.log.storage.system.enable", "false", kNoTieredStorage},
     {"config.providers", "", "it names Java classes"},
     {"principal.builder.class",
      "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",

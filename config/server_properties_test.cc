@@ -251,12 +251,12 @@ TEST(ServerProperties, RetiredKeysAreOfNoAccountBesideThoseThatReplacedThem) {
 TEST(ServerProperties, OfFeaturesThatAreOffHarmlessValuesAreIgnored) {
     auto p = read(
         "principal.builder.class=org.apache.kafka.common.security.authenticator."
-        "DefaultKafkaPrincipalBuilder\nremote.log.storage.system.enable=false\n"
+        "DefaultKafkaPrincipalBuilder\n"
         "config.providers=\n");
     ASSERT_TRUE(p.ok()) << p.status();
-    EXPECT_EQ(p->ignored.size(), 3u);
-    for (const char* wanted : {"principal.builder.class=X", "remote.log.storage.system.enable=true",
-                               "security.providers=X", "delegation.token.master.key=x"})
+    EXPECT_EQ(p->ignored.size(), 2u);
+    for (const char* wanted :
+         {"principal.builder.class=X", "security.providers=X", "delegation.token.master.key=x"})
         EXPECT_THAT(refusal(read(wanted)), HasSubstr("is not supported")) << wanted;
 }
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "config/balancer_options.h"
+#include "config/bucket_options.h"
 
 namespace config {
 
@@ -204,30 +205,7 @@ std::vector<Option> safety() {
 
 /// Of Kafka's features that are not there, so that its tools and other clusters' topics are taken.
 std::vector<Option> not_served() {
-    const char* const tiers = "tiered storage is not served";
     return {
-        boolean("remote.storage.enable", false, "Keep old segments in tiered storage.")
-            .without_effect(tiers),
-        int64("local.retention.ms", -2,
-              "With tiered storage, how long segments stay on the broker. -2: as retention.ms.")
-            .at_least(-2)
-            .without_effect(tiers),
-        int64("local.retention.bytes", -2,
-              "With tiered storage, how much stays on the broker. -2: as retention.bytes.")
-            .at_least(-2)
-            .without_effect(tiers),
-        boolean("remote.log.copy.disable", false, "Stop copying segments to tiered storage.")
-            .without_effect(tiers),
-        boolean("remote.log.delete.on.disable", false,
-                "Delete the data in tiered storage when remote.storage.enable is switched off.")
-            .without_effect(tiers),
-        int64("remote.copy.lag.ms", 0, "How long a closed segment waits to be copied.")
-            .at_least(-1)
-            .without_effect(tiers),
-        int64("remote.copy.lag.bytes", 0,
-              "Bytes of closed segments that accumulate before a segment is copied.")
-            .at_least(-1)
-            .without_effect(tiers),
         boolean("errors.deadletterqueue.group.enable", false,
                 "Whether share groups may write their dead letters to this topic."),
         int32("internal.segment.bytes", std::nullopt,
@@ -238,7 +216,8 @@ std::vector<Option> not_served() {
 
 base::OptionTable topic_table() {
     std::vector<Option> all;
-    for (auto part : {retention(), segments(), records(), schemas(), safety(), not_served()})
+    for (auto part : {retention(), segments(), records(), schemas(), safety(),
+                      tiered_topic_options(), not_served()})
         for (auto& option : part) all.push_back(std::move(option).in(base::OptionScope::topic));
     return base::OptionTable(std::move(all));
 }

@@ -105,6 +105,7 @@ enum class ApiKey : int16_t {
     report_copies = 10'002,
     sync_link = 10'003,
     report_node = 10'004,
+    commit_tier = 10'005,
     // Advertised to clients, so outside the ranges that Confluent and Redpanda use:
     alter_link = 20'000,
     describe_links = 20'001,
@@ -225,6 +226,7 @@ inline constexpr auto unserved_apis = std::to_array<Api>({
     {ApiKey::report_copies, "ReportCopies", {0, 0}, 0},
     {ApiKey::sync_link, "SyncLink", {0, 0}, 0},
     {ApiKey::report_node, "ReportNode", {0, 0}, 0},
+    {ApiKey::commit_tier, "CommitTier", {0, 0}, 0},
 });
 
 /// Where a key's row is; the number of rows if there is none. An index, because GCC 12 takes the

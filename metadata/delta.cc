@@ -7,6 +7,7 @@
 #include "metadata/internal_topics.h"
 #include "metadata/link.h"
 #include "metadata/records.h"
+#include "metadata/tier.h"
 #include "proto/metadata.pb.h"
 
 namespace metadata {
@@ -92,7 +93,8 @@ void Delta::note_change(const base::TopicId& id, const Topic* old, const Topic& 
     for (size_t i = 0; i < now.partitions.size(); ++i) {
         const auto index = static_cast<base::PartitionIndex>(i);
         if (all || i >= old->partitions.size() || !same(old->partitions[i], now.partitions[i]) ||
-            (now.copy && copied_partition(*old, index) != copied_partition(now, index)))
+            (now.copy && copied_partition(*old, index) != copied_partition(now, index)) ||
+            tier_of(*old, index) != tier_of(now, index))
             change.partitions.insert(index);
     }
     if (change.created || change.configs || !change.partitions.empty())
@@ -146,6 +148,10 @@ base::Status Delta::replay(const v1::Record& r) {
             return set_copy(r.copy());
         case v1::Record::kCopiedPartition:
             return set_copied_partition(r.copied_partition());
+        case v1::Record::kTier:
+            return set_tier(r.tier());
+        case v1::Record::kTierRemoval:
+            return set_tier_removal(r.tier_removal());
         case v1::Record::KIND_NOT_SET:
             break;  // is not supported, see above
     }
@@ -261,9 +267,12 @@ base::Status Delta::add_topic(const v1::Topic& r) {
 
 base::Status Delta::remove_topic(const v1::RemoveTopic& r) {
     auto id = uuid(r.topic_id());
-    if (const Topic* topic = current(id)) unlist(*topic);
-    else if (next_.deleted_topic(id)) next_.deleted_topics_.erase(id);
-    else return invalid_record("removes an unknown topic");
+    const Topic* topic = current(id);
+    const DeletedTopic* kept = next_.deleted_topic(id);
+    if (!topic && !kept) return invalid_record("removes an unknown topic");
+    if (is_or_was_tiered(topic ? *topic : *kept->topic)) next_.tier_removals_.put(id, true);
+    if (topic) unlist(*topic);
+    else next_.deleted_topics_.erase(id);
     if (const auto* deleted = base_->deleted_topic(id)) erased_topics_.emplace(id, deleted->topic);
     return base::ok();
 }

@@ -33,6 +33,8 @@ class Link;
 class LinkRight;
 class Copy;
 class CopiedPartition;
+class Tier;
+class TierRemoval;
 }  // namespace moldau::metadata::v1
 
 namespace metadata {
@@ -67,7 +69,7 @@ class Delta {
     struct TopicChange {
         bool created = false;
         bool configs = false;
-        std::set<base::PartitionIndex> partitions;  // new or changed, also in their link's part
+        std::set<base::PartitionIndex> partitions;  // new or changed, also in link or tier
     };
     /// Topics that are new or changed and exist at the end.
     const std::map<base::TopicId, TopicChange>& topics() const { return topics_; }
@@ -111,6 +113,8 @@ class Delta {
     base::Status set_link_right(const v1::LinkRight&);
     base::Status set_copy(const v1::Copy&);
     base::Status set_copied_partition(const v1::CopiedPartition&);
+    base::Status set_tier(const v1::Tier&);
+    base::Status set_tier_removal(const v1::TierRemoval&);
     /// Puts the ACLs and quotas that changed into the next image.
     void apply_rights();
     void apply_link_rights();

@@ -80,6 +80,10 @@ bool safeguards_served(const Image& image) {
     return level_of(image, kMetadataVersion) >= kLevelWithSafeguards;
 }
 
+bool tiers_served(const Image& image) {
+    return level_of(image, kMetadataVersion) >= kLevelWithTiers;
+}
+
 bool consumer_groups_served(const Image& image) { return level_of(image, kGroupVersion) >= 1; }
 
 bool share_groups_served(const Image& image) { return level_of(image, kShareVersion) >= 1; }

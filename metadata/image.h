@@ -14,6 +14,10 @@
 #include "metadata/move.h"
 #include "metadata/persistent_map.h"
 
+namespace base {
+struct Tier;
+}
+
 namespace rights {
 class Acls;
 class Quotas;
@@ -150,6 +154,7 @@ struct Topic {
     /// Null unless a link copies the topic, or once did. See metadata/link.h.
     std::shared_ptr<const Copy> copy = {};
     std::vector<std::shared_ptr<const CopiedPartition>> copied = {};  // use copied_partition()
+    std::vector<std::shared_ptr<const base::Tier>> tiers = {};        // use tier_of()
 
     const Partition* partition(base::PartitionIndex index) const {
         return index >= 0 && static_cast<size_t>(index) < partitions.size()
@@ -200,6 +205,9 @@ class Image final : public config::DynamicConfigs {
     const DeletedTopic* deleted_topic(const base::TopicId&) const;
     /// Like partition(), but also of a topic that can be undeleted.
     const Partition* stored_partition(const base::TopicPartition&) const;
+
+    /// The removed topics that may still have objects in the bucket. The values mean nothing.
+    const PersistentMap<base::TopicId, bool>& tier_removals() const { return tier_removals_; }
 
     /// Dynamic configs of a topic, a broker or a group; empty where nothing is set.
     const config::Configs& topic_configs(std::string_view topic) const override;
@@ -262,6 +270,7 @@ class Image final : public config::DynamicConfigs {
     PersistentMap<std::string, std::shared_ptr<const Topic>> topics_by_name_;
     PersistentMap<base::TopicId, std::shared_ptr<const Topic>> topics_by_id_;
     PersistentMap<base::TopicId, std::shared_ptr<const DeletedTopic>> deleted_topics_;
+    PersistentMap<base::TopicId, bool> tier_removals_;
     PersistentMap<base::BrokerId, std::shared_ptr<const config::Configs>> broker_configs_;
     PersistentMap<std::string, std::shared_ptr<const config::Configs>> group_configs_;
     PersistentMap<std::string, std::shared_ptr<const ScramUser>> scram_users_;

@@ -6,6 +6,7 @@
 #include "metadata/link_records.h"
 #include "metadata/records.h"
 #include "metadata/safeguards.h"
+#include "metadata/tier.h"
 #include "security/rights/acls.h"
 
 namespace metadata {
@@ -37,6 +38,9 @@ void for_each_topic_record(const Topic& topic, const RecordSink& record) {
     for (const auto& p : topic.partitions) record(partition_record(topic.id, *p));
     for (const auto& [key, value] : *topic.configs)
         record(topic_config_record(topic.name, key, value));
+    for (size_t i = 0; i < topic.tiers.size(); ++i)
+        if (topic.tiers[i])
+            record(tier_record({topic.id, static_cast<base::PartitionIndex>(i)}, *topic.tiers[i]));
 }
 
 void for_each_copy_record(const Topic& topic, const RecordSink& record) {
@@ -92,6 +96,8 @@ void for_each_record(const Image& image, const std::function<void(const v1::Reco
         record(quota_record(quota, entity, limit));
     });
     for_each_link_record(image, record);
+    for (const auto& removal : image.tier_removals())
+        record(tier_removal_record(removal.key, false));
     if (image.next_producer_id() > 0)
         record(producer_ids_record(image.next_producer_id(), kNoBroker, -1));
 }

@@ -40,6 +40,10 @@ add_dependencies(moldau_proto generated_proto_raft_pb_h)
 add_dependencies(moldau_proto_cold generated_proto_raft_pb_h)
 target_include_directories(moldau_proto SYSTEM PUBLIC ${generated})
 
+generate(tiering.pb --cpp_out=${generated})
+moldau_library(proto_tiering COLD ${generated}/proto/tiering.pb.cc DEPS protobuf::libprotobuf)
+target_include_directories(moldau_proto_tiering SYSTEM PUBLIC ${generated})
+
 # The services, apart from the messages: most who read messages need no gRPC.
 set(sources)
 foreach(name broker controller raft reflection_v1 reflection_v1alpha replication)

@@ -30,8 +30,9 @@ Partition::Partition(std::unique_ptr<storage::Log> log, io::Shards& shards, io::
                      const Identity& identity, const Options& options, Exchange& exchange,
                      Proposals& proposals, std::shared_ptr<LogDir> dir)
     : id_(identity.id),
+      self_(identity.self.id),
       log_(std::move(log)),
-      view_(*log_),
+      view_(*log_, tier_),
       shards_(shards),
       shard_(shard),
       options_(options),
@@ -59,7 +60,9 @@ void Partition::assign(const replica::Assignment& to) {
     CHECK(shard_.here());
     assign_copy(to.copy);
     undelete_epoch_ = to.undelete_epoch;
+    tier_.assign(to);
     carry_out(replica_.assign(to, shard_.now()));
+    follow_tier();
     if (!log_->incomplete() || !replica_.log_is_complete() || !writable()) return;
     log_->mark_complete();
     note(log_->health());
@@ -343,6 +346,7 @@ void Partition::change_role(const replica::Effects& e, Ready& ready) {
         fail_all(ErrorCode::not_leader_or_follower, "no longer the leader of this partition",
                  ready);
     }
+    tier_.follow_role();
     if (e.predecessor && e.predecessor->id != replica_.row().leader) exchange_.unfollow(id_);
     if (health().ok()) log_role(e.predecessor);
     start_sync();  // recovery may have left a tail that nothing has synced
@@ -400,6 +404,15 @@ void Partition::start_moved() {
     if (has_followers()) exchange_.grown(id_);
 }
 
+/// What is deleted in the tier is deleted in the log, too.
+void Partition::follow_tier() {
+    tier_.follow_role();
+    const Offset start = std::min(tier_.committed().start, log_->end());
+    if (!leading() || start <= log_->start() || !writable()) return;
+    note(log_->advance_start(start));
+    start_moved();
+}
+
 base::Status Partition::health() const { return failure_.ok() ? log_->health() : failure_; }
 
 void Partition::note(const base::Status& status) {
@@ -433,6 +446,7 @@ void Partition::maintain(base::TimestampMs now) {
     if (!writable()) return;
     note_maintenance(log_->maintain(now));
     if (writable()) checkpoint(now);
+    if (writable()) tier_.maintain(now);
 }
 
 /// A full disk waits for neither the next retention check nor file.delete.delay.ms.
@@ -457,7 +471,7 @@ void Partition::apply_retention(base::TimestampMs now) {
     const bool suspended = retention_paused_ || follows_source_start_;
     if (!writable() || (suspended && !(dir_ && dir_->full()))) return;
     const Offset start = log_->start();
-    note_maintenance(log_->apply_retention(high_watermark(), now).status());
+    note_maintenance(log_->apply_retention(tier_.retention_limit(), now).status());
     if (log_->start() != start) start_moved();
 }
 
@@ -489,6 +503,7 @@ void Partition::abandon() { let_go(); }
 void Partition::let_go() {
     CHECK(shard_.here());
     alive_.reset();
+    tier_.close();
     flush_timer_.reset();
     if (const auto handover = std::move(handover_)) shard_.post(std::move(handover->done));
     if (after_sync_) shard_.post(std::exchange(after_sync_, nullptr));

@@ -17,6 +17,7 @@
 #include "replication/delayed_writes.h"
 #include "replication/exchange.h"
 #include "replication/log_dir.h"
+#include "replication/partition_tier.h"
 #include "replication/replica/replica.h"
 #include "replication/unknown_producers.h"
 #include "storage/log.h"
@@ -51,6 +52,8 @@ class Partition {
         base::InstantMs slow_ms = 500;
         /// broker.session.timeout.ms
         base::InstantMs session_ms = 3000;
+        /// The log's retention is local.retention.*, so it applies only to what is in the bucket.
+        bool has_local_retention = false;
     };
     /// Which replica of which partition it is. What it is connected to outlives it.
     struct Identity {
@@ -110,7 +113,8 @@ class Partition {
     bool settled() const { return answered_ <= high_watermark() || !replica_.alone(); }
 
     /// What may be read now: below the high watermark, or the last stable offset. It begins with a
-    /// batch that has a record at the offset or later, if there is one. 1, 6, 56, 74, 75.
+    /// batch that has a record at the offset or later, if there is one. Records that are only in
+    /// the tier need a DiskRead first. 1, 6, 56, 74, 75.
     kafka::Outcome<Read> read(const ReadFrom&) const;
 
     /// Calls `wake` once when something at or past `offset` may be read, or when the role or health
@@ -237,6 +241,8 @@ class Partition {
     const base::TopicPartition& id() const { return id_; }
     storage::Log& log() { return *log_; }
     const storage::Log& log() const { return *log_; }
+    PartitionTier& tier() { return tier_; }
+    const PartitionTier& tier() const { return tier_; }
     io::Shard& shard() { return shard_; }
     /// May be null. It lives as long as the Partitions.
     LogDir* log_dir() const { return dir_.get(); }
@@ -262,6 +268,8 @@ class Partition {
     base::Status close_log() { return log_->close(high_watermark()); }
 
   private:
+    friend class PartitionTier;
+
     /// Requests that no longer wait. Their callbacks run last, as they may append and watch again.
     struct Ready {
         DelayedWrites::Completed writes;
@@ -276,7 +284,7 @@ class Partition {
     /// The log as the replica sees it.
     class View final : public replica::LocalLog {
       public:
-        explicit View(const storage::Log& log) : log_(log) {}
+        View(const storage::Log& log, const PartitionTier& tier) : log_(log), tier_(tier) {}
         base::Offset start() const override { return log_.start(); }
         base::Offset end() const override { return log_.end(); }
         base::Offset synced() const override { return log_.synced(); }
@@ -285,7 +293,7 @@ class Partition {
         bool incomplete() const override { return log_.incomplete(); }
         std::optional<replica::Cut> reversal_cut() const override {
             const auto cut = log_.copy().reversal_cut();
-            if (!cut) return std::nullopt;
+            if (!cut) return tier_.cut();
             return replica::Cut{.to = cut->to, .restart = cut->restart, .set_aside = true};
         }
         base::LeaderEpoch last_epoch() const override { return log_.last_epoch(); }
@@ -300,6 +308,7 @@ class Partition {
 
       private:
         const storage::Log& log_;
+        const PartitionTier& tier_;
     };
 
     static replica::Options replica_options(const Options&);
@@ -326,6 +335,7 @@ class Partition {
     bool truncate(const replica::Cut&);
     void postpone_cut();
     void start_moved();
+    void follow_tier();
     /// Takes note of a failure of the log or its store, and fails what waits.
     void note(const base::Status&);
     /// Whether its log may be written to.
@@ -397,7 +407,9 @@ class Partition {
     void sync_again_later();
 
     const base::TopicPartition id_;
+    const base::BrokerId self_;
     std::unique_ptr<storage::Log> log_;
+    PartitionTier tier_{*this};
     const View view_;
     io::Shards& shards_;
     io::Shard& shard_;

@@ -145,12 +145,14 @@ kafka::Outcome<Partition::Read> Partition::read(const ReadFrom& from) const {
                    ? Error{ErrorCode::fenced_leader_epoch, "the request's leader epoch is older"}
                    : Error{ErrorCode::unknown_leader_epoch, "the request's leader epoch is newer"};
     }
+    // A follower may not know yet that the tier has the offset.
+    if (tier_.is_enabled() && !leading() && from.offset < log_->start()) return not_leading();
     const Error out_of_range = not_in_log(from.offset);
-    if (from.offset < log_->start()) return out_of_range;
+    if (from.offset < tier_.start()) return out_of_range;
     Read read{.records = {},
               .high_watermark = high_watermark(),
               .last_stable_offset = last_stable_offset(),
-              .log_start = log_->start(),
+              .log_start = tier_.start(),
               .diverging = std::nullopt,
               .aborted = {},
               .dir = log_dir()};
@@ -170,13 +172,17 @@ kafka::Outcome<Partition::Read> Partition::read(const ReadFrom& from) const {
     if (!records) return records.error();
     read.records = *std::move(records);
     traffic_.bytes_out += read.records.bytes;
-    if (from.committed) read.aborted = log_->aborted(from.offset, read.records.next);
+    if (from.committed)
+        read.aborted = tier_.has_only(from.offset) ? tier_.aborted(from.offset, read.records.next)
+                                                   : log_->aborted(from.offset, read.records.next);
     return read;
 }
 
 /// Some clients go on behind the last record that they have got: given only what compaction has
 /// left of removed ones, they would ask for the same for ever.
 kafka::Outcome<storage::LogRead> Partition::read_records(const ReadFrom& from, Offset limit) const {
+    if (tier_.has_only(from.offset))
+        return tier_.read(from.offset, limit, from.max_bytes, from.at_least_one);
     auto records = read_log(from.offset, limit, from.max_bytes, from.at_least_one);
     if (!records || records->has_record) return records;
     const auto next = log_->find_record(from.offset, limit);
@@ -194,7 +200,7 @@ kafka::Outcome<storage::LogRead> Partition::held(Offset from, uint32_t max_bytes
 
 Error Partition::not_in_log(Offset offset) const {
     return {ErrorCode::offset_out_of_range,
-            absl::StrCat("offset ", offset, " is not in ", log_->start(), "..", log_->end())};
+            absl::StrCat("offset ", offset, " is not in ", tier_.start(), "..", log_->end())};
 }
 
 kafka::Outcome<storage::LogRead> Partition::read_log(Offset from, Offset limit, uint32_t max_bytes,
@@ -251,6 +257,14 @@ void Partition::delete_records(Offset offset, milliseconds timeout, DeleteDone d
 
 void Partition::delete_settled(Offset offset, milliseconds timeout, DeleteDone done) {
     if (!alive_) return done(not_leading());  // closing: nobody would answer what waits from now on
+    if (offset == -1) offset = high_watermark();
+    if (serving() && offset <= high_watermark() && tier_.needs_commit(offset))
+        return tier_.commit_start(
+            offset, [this, offset, timeout, done = std::move(done)](const auto& error) mutable {
+                if (error) return done(*error);
+                spdlog::info("{} log start offset moved to {}: DeleteRecords", label(), offset);
+                delete_settled(offset, timeout, std::move(done));
+            });
     const auto start = move_start(offset);
     if (!start.ok() || *start <= replica_.low_watermark()) return done(start);
     deletions_.add({.first = *start, .last = *start}, shard_, timeout,
@@ -265,13 +279,12 @@ kafka::Outcome<Offset> Partition::move_start(Offset offset) {
     if (const auto status = health(); !status.ok()) return failed(status);
     if (!serving()) return not_leading();
     if (is_copy()) return read_only();
-    if (offset == -1) offset = high_watermark();
     if (offset < 0 || offset > high_watermark()) {
         return Error{ErrorCode::offset_out_of_range,
                      absl::StrCat("only records below ", high_watermark(), " can be deleted")};
     }
     const Offset start = log_->start();
-    if (offset <= start) return start;
+    if (offset <= start) return tier_.start();
     if (const auto status = log_->advance_start(offset); !status.ok()) {
         note(status);
         return failed(status);

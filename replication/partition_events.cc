@@ -92,7 +92,10 @@ void Partition::log_isr(const std::vector<replica::IsrChange>& changes) const {
 
 void Partition::log_cut(const replica::Cut& cut, base::Offset start, base::Offset end) const {
     const auto leader = replica_.row().leader.value;
-    if (!replica_.has_role())
+    if (!replica_.has_role() && !is_copy() && cut.to == tier_.committed().covered_end())
+        spdlog::warn("{} dropped log of offsets {} to {} before leading: the bucket ends at {}",
+                     label(), start, end, cut.to);
+    else if (!replica_.has_role())
         spdlog::warn("{} truncated log of offsets {} to {} at offset {}: link {} was reversed",
                      label(), start, end, log_->end(), link_);
     else if (cut.restart && cut.to < end && start < end)

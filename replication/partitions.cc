@@ -224,6 +224,7 @@ void Partitions::install(const TopicPartition& id, Opened opened, const Partitio
     auto& partition = *entry.partition;
     here.entries.insert_or_assign(id, std::move(entry));
     partition.set_in_session(here.in_session);
+    partition.tier().connect(here.peers.tiers);
     partition.set_archive(archives_[opened.log_dir]);
     partition.on_suspicion(
         [&scrub = *here.scrub, id](base::Offset offset) { scrub.suspect(id, offset); });

@@ -106,6 +106,7 @@ class Partitions {
     struct Peers {
         Exchange* exchange = nullptr;
         Proposals* proposals = nullptr;
+        tiering::Context* tiers = nullptr;
     };
     void connect(const std::vector<Peers>& by_shard);
     /// This process was registered with that epoch. Until an assignment knows it, none of its

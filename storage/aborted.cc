@@ -99,12 +99,18 @@ base::Result<std::vector<AbortedTransaction>> AbortedSearch::run() && {
     return std::move(found_);
 }
 
-AbortedSearch AbortedSearch::within(base::Offset from, base::Offset to) const {
+AbortedSearch AbortedSearch::among(std::span<const AbortedTransaction> all, base::Offset from,
+                                   base::Offset to) {
     AbortedSearch out;
-    out.from_ = std::max(from, from_);
-    out.to_ = std::min(to, to_);
-    std::ranges::copy_if(found_, std::back_inserter(out.found_),
+    out.from_ = from;
+    out.to_ = to;
+    std::ranges::copy_if(all, std::back_inserter(out.found_),
                          [&](const AbortedTransaction& t) { return out.matches(t); });
+    return out;
+}
+
+AbortedSearch AbortedSearch::within(base::Offset from, base::Offset to) const {
+    AbortedSearch out = among(found_, std::max(from, from_), std::min(to, to_));
     out.begin_ = begin_;
     out.end_ = end_;
     out.id_ = id_;

@@ -37,6 +37,10 @@ struct AbortedRow {
 /// A lookup of the aborted transactions that overlap an offset range. See Log::aborted.
 class AbortedSearch {
   public:
+    /// A search of [from, to) in these transactions.
+    static AbortedSearch among(std::span<const AbortedTransaction>, base::Offset from,
+                               base::Offset to);
+
     /// Whether run() reads the store, and so belongs on a thread that may block. False for recent
     /// offsets, and for a log without aborted transactions.
     bool blocks() const { return begin_ < end_; }

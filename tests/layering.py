@@ -16,6 +16,7 @@ LAYERS = [
     ("config",),
     ("io", "kafka", "metadata"),
     ("kafka_client", "storage"),
+    ("tiering",),
     ("controller", "replication"),
     ("coordination",),
     ("groups", "link", "registry", "share", "transactions"),
@@ -72,7 +73,7 @@ ROOMS = {
         ("handlers",),
         ("network",),
         ("rpc",),
-        ("console", "link", "registry"),
+        ("console", "link", "registry", "tiering"),
         ("node",),
     ],
     "client": [
@@ -104,7 +105,7 @@ OUTSIDE = ("bench", "examples", "tests")
 # Code that knows no clock, disk, network, thread or randomness of its own: events and time come
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
 PURE = [
-    r"base/(backoff|fair_queue|pace|probation|protobuf|regex|regex_syntax|throttle|time_limit)",
+    r"base/(backoff|fair_queue|pace|probation|protobuf|regex|regex_syntax|throttle|tier|time_limit)",
     r"controller/(balancer|decisions)/\w+",
     r"controller/service/(access_events|authorization|denial|events|link_events|refusals)",
     r"controller/raft/\w+",
@@ -122,6 +123,7 @@ PURE = [
     r"groups/(assignment/\w+|share/\w+|share_\w+)",
     r"registry/(formats(/\w+)?|core|api|remote)/\w+",
     r"link/\w+",
+    r"tiering/(manifest|names)",
     r"share/(types|partition/\w+|state/(batches|config|records|requests|table))",
     r"transactions/(config|decisions|effects|progress|records|transactions)",
     r"(config|metadata)/\w+",

@@ -7,7 +7,7 @@ import re
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 FOLDERS = (
     "io", "security", "storage", "replication", "coordination", "groups", "transactions", "controller", "broker",
-    "share", "config", "cli", "app",
+    "share", "tiering", "config", "cli", "app",
 )
 LEVELS = {"debug": "debug", "info": "info", "warn": "warning", "error": "error", "critical": "critical"}
 LITERAL = r'"(?:[^"\\\n]|\\.)*"'

@@ -1,15 +1,10 @@
 #include "broker/access/jwks_endpoint.h"
 
-#include <curl/curl.h>
-
-#include <array>
-#include <memory>
 #include <optional>
 
-#include "base/check.h"
 #include "base/text_file.h"
+#include "io/http/transfer.h"
 #include "io/shard.h"
-#include "io/tls/curl.h"
 
 namespace broker {
 
@@ -17,19 +12,7 @@ namespace {
 
 constexpr const char* kJwksUrl = "sasl.oauthbearer.jwks.endpoint.url";
 constexpr size_t kMaxJwksBytes = 1 << 20;
-constexpr long kJwksTimeoutSeconds = 10;
 constexpr long kMaxRedirects = 20;  // as in Java
-
-size_t append_body(const char* bytes, size_t, size_t size, void* to) {
-    auto& out = *static_cast<std::string*>(to);
-    if (out.size() + size > kMaxJwksBytes) return 0;  // ends the transfer with an error
-    out.append(bytes, size);
-    return size;
-}
-
-int abort_if_cancelled(void* cancelled, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-    return *static_cast<const std::atomic<bool>*>(cancelled) ? 1 : 0;
-}
 
 base::Result<io::tls::Material> read_stores(const identity::JaasLogin& jaas) {
     const auto option = [&jaas](std::string_view name) -> std::optional<std::string> {
@@ -44,34 +27,21 @@ base::Result<io::tls::Material> read_stores(const identity::JaasLogin& jaas) {
 
 base::Result<std::string> download_jwks(const std::string& url, const io::tls::Material& material,
                                         const std::atomic<bool>& cancelled) {
-    std::string body;
-    std::array<char, CURL_ERROR_SIZE> error{};
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> owner(curl_easy_init(),
-                                                                    &curl_easy_cleanup);
-    CURL* curl = owner.get();
-    CHECK(curl != nullptr);
+    http::Transfer transfer(material);
     // Never follow a redirect from https to plain http.
     const char* protocols = url.starts_with("https:") ? "https" : "http,https";
-    curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
-    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, protocols);
-    curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 1L);
-    curl_easy_setopt(curl, CURLOPT_MAXREDIRS, kMaxRedirects);
-    curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(curl, CURLOPT_FAILONERROR, 1L);
-    curl_easy_setopt(curl, CURLOPT_TIMEOUT, kJwksTimeoutSeconds);
-    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, error.data());
-    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, &append_body);
-    curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
-    curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, &abort_if_cancelled);
-    curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &cancelled);
-    io::tls::use_stores(curl, material);
-    const CURLcode code = curl_easy_perform(curl);
-    if (code == CURLE_OK) return body;
+    curl_easy_setopt(transfer.handle(), CURLOPT_PROTOCOLS_STR, protocols);
+    curl_easy_setopt(transfer.handle(), CURLOPT_FOLLOWLOCATION, 1L);
+    curl_easy_setopt(transfer.handle(), CURLOPT_MAXREDIRS, kMaxRedirects);
+    curl_easy_setopt(transfer.handle(), CURLOPT_FAILONERROR, 1L);
+    const auto response =
+        transfer.run({.url = url, .max_response_bytes = kMaxJwksBytes}, &cancelled);
+    const CURLcode code = response.code;
+    if (code == CURLE_OK) return std::string(base::as_text(response.body));
     if (code == CURLE_WRITE_ERROR) return base::unavailable("the response is longer than 1 MiB");
     if (code == CURLE_UNSUPPORTED_PROTOCOL)
         return base::unavailable(std::string("redirected to a protocol other than ") + protocols);
-    std::string why = error.front() != '\0' ? error.data() : curl_easy_strerror(code);
+    std::string why = response.error;
     if (code == CURLE_PEER_FAILED_VERIFICATION)
         why +=
             "; a private authority is named by ssl.truststore.location=\"FILE\" in "

@@ -70,7 +70,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         bool from_follower = false;          // this broker has a replica, but does not lead
         std::vector<base::BrokerId> nearer;  // replicas in the client's rack
         base::BrokerId preferred{-1};        // of those, the one to ask instead
-        bool in_older_segment = false;       // see starts_in_older_segment()
+        bool in_older_segment = false;       // see starts_in_older_segment(); or in the tier
     };
 
     /// What a partition's shard needs of an item.
@@ -179,7 +179,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         auto out = partition.read(from);
         const bool past_the_end = out.ok() ? out->diverging.has_value()
                                            : out.error().code == ErrorCode::offset_out_of_range &&
-                                                 from.offset >= partition.log().start();
+                                                 from.offset >= partition.tier().start();
         if (!past_the_end || partition.knows_end()) return out;
         return kafka::Error{ErrorCode::not_leader_or_follower,
                             "leadership not confirmed, refresh metadata"};
@@ -251,9 +251,12 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
     void read_now(const Partition& here, const PartitionRead& read) {
         auto found = read_of(here, read.from);
         base::BrokerId there{-1};
-        if (found.ok() && !read.nearer.empty())
-            there = preferred_read_replica(read.nearer, here, read.from.offset);
-        const bool older = found.ok() && starts_in_older_segment(here, *found);
+        const auto offset = read.from.offset;
+        // Each follower deletes uploaded records at its own time.
+        if (found.ok() && !read.nearer.empty() && offset >= here.tier().committed().end)
+            there = preferred_read_replica(read.nearer, here, offset);
+        const bool older =
+            found.ok() && (here.tier().has_only(offset) || starts_in_older_segment(here, *found));
         have_read(read.item, std::move(found), there, older);
     }
 

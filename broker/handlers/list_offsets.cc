@@ -24,6 +24,7 @@ enum Special : int64_t {
     latest_tiered = -5,
     earliest_to_tier = -6,
 };
+static_assert(max_timestamp == replication::PartitionTier::max_timestamp);
 
 /// Whether a client of that version may ask for that time.
 bool is_known(int64_t timestamp, kafka::Version version) {
@@ -63,6 +64,34 @@ OffsetFound by_timestamp(const replication::Partition& partition, int64_t timest
         return {.leader_epoch = -1};
     }
     return offset_of(**hit);
+}
+
+OffsetFound tier_offset(const replication::Partition& partition, int64_t which) {
+    const base::Tier& tier = partition.tier().committed();
+    if (!tier.has_records()) return {.offset = -1, .leader_epoch = -1};
+    if (which == latest_tiered) return {.offset = tier.end - 1, .leader_epoch = tier.last_epoch};
+    return {.offset = tier.end, .leader_epoch = partition.leader_epoch()};
+}
+
+/// The tier's records precede the log's. Large batches are put before the log's postponed searches.
+OffsetFound with_tier(const replication::PartitionTier::Search& in_tier, int64_t timestamp,
+                      OffsetFound in_log, storage::PostponedSearches& postponed) {
+    const auto log_max = postponed.empty() ? in_log.timestamp : postponed.front().target;
+    if (in_log.error_code != ErrorCode::none ||
+        (timestamp == max_timestamp && log_max > in_tier.target))
+        return in_log;
+    for (auto batch = in_tier.batches.begin(); batch != in_tier.batches.end(); ++batch) {
+        const auto hit = batch->run(storage::TimestampSearch::max_inline_bytes);
+        if (!hit.ok()) {
+            postponed.insert(postponed.begin(), batch, in_tier.batches.end());
+            break;
+        }
+        if (const auto& record = *hit) {
+            postponed.clear();
+            return offset_of(*record);
+        }
+    }
+    return in_log;
 }
 
 /// Decompresses large batches off the shard, where users take turns.
@@ -108,11 +137,12 @@ OffsetFound look_up(const replication::Partition& partition,
             if (!knows_newest) return no_offset(not_known_yet);
             return {.offset = end, .leader_epoch = partition.leader_epoch()};
         case earliest:
+            return {.offset = partition.tier().start(), .leader_epoch = partition.leader_epoch()};
         case earliest_local:
             return {.offset = partition.log().start(), .leader_epoch = partition.leader_epoch()};
         case latest_tiered:
         case earliest_to_tier:
-            return {.offset = -1, .leader_epoch = -1};  // nothing is tiered here
+            return tier_offset(partition, asked.timestamp);
         default:
             return by_timestamp(partition, asked.timestamp, end, knows_newest, postponed);
     }
@@ -142,6 +172,50 @@ class BlockedQueueLookup {
     std::shared_ptr<const std::string> group_;  // shared, as each partition gets a copy
 };
 
+/// Finds the offset for one partition of a request, on that partition's shard.
+class OffsetLookup {
+  public:
+    using Request = ListOffsetsRequest::ListOffsetsPartition;
+    using Done = base::Function<void(OffsetFound)>;
+
+    OffsetLookup(const Call& call, const ListOffsetsRequest& request)
+        : committed_(request.isolation_level != 0),
+          worker_(call),
+          queue_(call, request.share_group) {
+        if (request.timeout_ms > 0) timeout_ = std::chrono::milliseconds(request.timeout_ms);
+    }
+
+    void operator()(replication::Partition& partition, const Request& request, Done done) const {
+        if (request.timestamp == latest) return search_log(partition, request, {}, std::move(done));
+        if (request.timestamp < 0 && request.timestamp != max_timestamp)
+            return done(look_up(partition, request, committed_, true));
+        partition.tier().search(
+            request.timestamp, timeout_,
+            [*this, &partition, request, done = std::move(done)](auto in_tier) mutable {
+                if (!in_tier.ok()) return done(no_offset(in_tier.error().code));
+                search_log(partition, request, *std::move(in_tier), std::move(done));
+            });
+    }
+
+  private:
+    void search_log(replication::Partition& partition, const Request& request,
+                    replication::PartitionTier::Search in_tier, Done done) const {
+        partition.settle([*this, &partition, request, in_tier = std::move(in_tier),
+                          done = std::move(done)](bool settled) mutable {
+            storage::PostponedSearches postponed;
+            const auto in_log = look_up(partition, request, committed_, settled, &postponed);
+            const auto offset = with_tier(in_tier, request.timestamp, in_log, postponed);
+            worker_.finish(std::move(postponed), queue_.add_cause(offset, partition.id()),
+                           std::move(done));
+        });
+    }
+
+    bool committed_;
+    std::optional<std::chrono::milliseconds> timeout_;
+    SearchWorker worker_;
+    BlockedQueueLookup queue_;
+};
+
 }  // namespace
 
 void list_offsets(CallPtr call, ListOffsetsRequest request, Reply<ListOffsetsResponse> reply) {
@@ -154,18 +228,7 @@ void list_offsets(CallPtr call, ListOffsetsRequest request, Reply<ListOffsetsRes
                        p.partition_index, call->services.settings.id, p.current_leader_epoch);
     };
     scatter<OffsetFound>(
-        call, to_describe, request.topics, place,
-        [committed = request.isolation_level != 0, worker = SearchWorker(*call),
-         queue = BlockedQueueLookup(*call, request.share_group)](
-            replication::Partition& partition, const auto& asked, const auto& found) {
-            const bool by_end = asked.timestamp >= latest || asked.timestamp == max_timestamp;
-            if (!by_end) return found(look_up(partition, asked, committed, true));
-            partition.settle([&partition, asked, committed, queue, worker, found](bool settled) {
-                storage::PostponedSearches postponed;
-                const auto offset = look_up(partition, asked, committed, settled, &postponed);
-                worker.finish(std::move(postponed), queue.add_cause(offset, partition.id()), found);
-            });
-        },
+        call, to_describe, request.topics, place, OffsetLookup(*call, request),
         [](const kafka::Error& error) { return no_offset(error.code); },
         [call, topics = request.topics,
          reply = std::move(reply)](std::vector<std::vector<OffsetFound>> found) mutable {

@@ -22,7 +22,7 @@ void add_partition(ShardFigures& to, const base::TopicPartition& id, bool writab
     out.id = id;
     out.usable = writable && partition != nullptr && partition->health().ok();
     if (partition == nullptr) return;
-    out.start = partition->log().start();
+    out.start = partition->tier().start();
     out.end = partition->log().end();
     out.high_watermark = partition->high_watermark();
     out.last_stable_offset_lag = out.high_watermark - partition->last_stable_offset();
@@ -30,6 +30,11 @@ void add_partition(ShardFigures& to, const base::TopicPartition& id, bool writab
     if (open < out.end) out.open_transaction = open;
     out.bytes = partition->log().size_bytes();
     if (!partition->leading()) return;
+    if (const auto tier = partition->tier().figures()) {
+        to.bucket.lag_bytes += tier->lag_bytes;
+        to.bucket.write_failing_partitions += tier->writes_fail ? 1 : 0;
+        to.bucket.read_failing_partitions += tier->reads_fail ? 1 : 0;
+    }
     const auto& replica = partition->replica();
     for (const auto follower : replica.row().replicas) {
         // How much one lacks that has not attached in this epoch is not known.
@@ -72,6 +77,7 @@ ShardFiguresPtr look_at(const Services& services, const Local& local) {
     auto figures = std::make_shared<ShardFigures>();
     auto& out = *figures;
     out.counters = local.counters;
+    if (local.bucket_figures) out.bucket = local.bucket_figures();
     const auto& partitions = services.partitions;
     for (size_t dir = 0; dir < partitions.log_dirs().size(); ++dir)
         out.syncs_us.add(partitions.sync_times(dir, local.shard));

@@ -13,6 +13,7 @@
 
 #include "base/histogram.h"
 #include "base/ids.h"
+#include "broker/shard/bucket_figures.h"
 #include "broker/shard/counters.h"
 #include "broker/shard/link_figures.h"
 #include "io/turns.h"
@@ -86,6 +87,7 @@ struct ShardFigures {
     TransactionFigures transactions;
     share::LeaderStats shares;
     LinkFiguresByName links;
+    BucketFigures bucket;
 };
 
 /// Of this node's part in the controllers' quorum.

@@ -38,6 +38,7 @@ const std::vector<Section>& table();
 // Its parts.
 Section of_partitions();
 Section of_logs();
+Section of_bucket();
 Section of_clients();
 Section of_security();
 Section of_certificates();

@@ -65,6 +65,7 @@ base::Status Node::Parts::open(io::Watchdog* watchdog) {
     RETURN_IF_ERROR(check_settings(settings));
     ASSIGN_OR_RETURN(access, Access::open(settings));
     ASSIGN_OR_RETURN(security, node_security(settings, *access));
+    ASSIGN_OR_RETURN(auto bucket, BucketSetup::open(settings));
     ASSIGN_OR_RETURN(directories, Directories::open(*disk, settings, stopping));
     // Who had them before has freed its port, too. What comes now may take long.
     ASSIGN_OR_RETURN(monitor, Monitor::start(settings, *access));
@@ -75,7 +76,7 @@ base::Status Node::Parts::open(io::Watchdog* watchdog) {
     if (!settings.cluster.broker) return base::ok();
     ASSIGN_OR_RETURN(previous_epoch_, clean_stop(*store));
     RETURN_IF_ERROR(wait_for_cluster());
-    return open_broker();
+    return open_broker(std::move(bucket));
 }
 
 base::Status Node::Parts::open_member() {
@@ -166,7 +167,7 @@ base::Status Node::Parts::wait_for_cluster() {
     });
 }
 
-base::Status Node::Parts::open_broker() {
+base::Status Node::Parts::open_broker(BucketSetup bucket) {
     size_t count = settings.shards;
     if (count == 0) count = io::usable_cores();
     // Each log directory may keep three busy for long: see SyncQueue::Chore and Removals.
@@ -174,6 +175,7 @@ base::Status Node::Parts::open_broker() {
     const size_t dirs = settings.log_dirs.size();
     shards = io::Shards::start(count, (settings.blocking_threads + reserved_threads) * dirs);
     locals = make_locals(*shards, settings);
+    tiers = std::make_unique<Tiers>(std::move(bucket), settings, *shards, locals, *link);
     partitions = std::make_unique<replication::Partitions>(
         *shards, *disk, *store, settings.id, settings.log_dirs, settings.storage_reserve_bytes,
         directories->offline());
@@ -321,7 +323,7 @@ void Node::Parts::connect_replicas() {
     for (size_t i = 0; i < shards->count(); ++i) {
         isr_changes.push_back(
             std::make_unique<IsrChanges>(shards->at(i), *link, *partitions, settings.id));
-        peers.push_back({exchanges[i], isr_changes.back().get()});
+        peers.push_back({exchanges[i], isr_changes.back().get(), &tiers->context(i)});
     }
     partitions->connect(peers);
     io::run_on(home(), [this] {

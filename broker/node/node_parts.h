@@ -41,6 +41,7 @@
 #include "broker/services.h"
 #include "broker/shard/client_usage.h"
 #include "broker/shard/fair_worker.h"
+#include "broker/tiering/tiers.h"
 #include "groups/coordinators.h"
 #include "io/shard.h"
 #include "io/socket.h"
@@ -114,6 +115,7 @@ class Node::Parts {
     std::unique_ptr<Registration> registration;
     std::unique_ptr<FreezeRecovery> freeze_recovery;  // null: there is no watchdog
     std::unique_ptr<NodeReporter> node_reporter;
+    std::unique_ptr<Tiers> tiers;
     std::unique_ptr<io::Shards> shards;
     std::unique_ptr<replication::Partitions> partitions;
     std::vector<std::unique_ptr<IsrChanges>> isr_changes;
@@ -150,7 +152,7 @@ class Node::Parts {
   private:
     base::Status open_member();
     base::Status recover_from_freezes(io::Watchdog&);
-    base::Status open_broker();
+    base::Status open_broker(BucketSetup);
     void close_ports_while_blocked();
     void open_coordinators();
     void open_share_leaders();

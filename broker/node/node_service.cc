@@ -134,6 +134,7 @@ base::Status Node::Parts::join() {
     monitor->enter(probes::Stage::recovering);
     RETURN_IF_ERROR(forget_clean_stop(*store));
     RETURN_IF_ERROR(keep_orphans(epoch));
+    tiers->start(member->cluster_id(), *follower);
     load_reporter = std::make_shared<LoadReporter>(
         LoadReporter::Dependencies{settings, home(), *shards, *disk, *partitions, *link},
         [this](const metadata::Image& image, Throttled::Inflows inflows) {
@@ -284,6 +285,7 @@ base::Status Node::Parts::stop() {
     base::Status status;
     if (connections) status = stop_broker();
     else if (partitions) disconnect_replicas();
+    if (tiers) tiers->stop();
     monitor->let_go();
     if (shards) shards->stop();
     if (link) io::run_on(home(), [this] { link->stop(); });

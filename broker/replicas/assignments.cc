@@ -6,6 +6,7 @@
 #include "config/link_options.h"
 #include "metadata/features.h"
 #include "metadata/link.h"
+#include "metadata/tier.h"
 
 namespace broker {
 
@@ -72,6 +73,8 @@ replica::Assignment assignment(const metadata::Image& image, const config::Confi
     for (const auto& report : p.log_reports) out.row.reported.push_back(report.broker);
     out.copy = assigned_copy(image, topic, p.index);
     out.undelete_epoch = p.undelete_epoch;
+    out.tier = metadata::tier_of(topic, p.index);
+    out.tier_config = metadata::tier_config(configs, topic);
     out.log_reports = metadata::log_reports_served(image);
     out.min_isr = config::min_isr(configs, topic.name, p.max_min_isr());
     const auto know = [&](base::BrokerId id) {

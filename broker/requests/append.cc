@@ -256,7 +256,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
                 // and after a storage error it is unknown what the disk kept.
                 const bool rejected = self->in_append_call_ && !done.ok() &&
                                       done.error().code != ErrorCode::kafka_storage_error;
-                const auto start = done.ok() ? partition->log().start() : -1;
+                const auto start = done.ok() ? partition->tier().start() : -1;
                 self->times_.committed = Clock::now();
                 self->times_.waited_for_replicas = !self->in_append_call_;
                 if (self->in_append_call_) self->times_.appended = self->times_.committed;

@@ -196,7 +196,7 @@ void Fetch::look_up_offset() {
             return self->looked_up(
                 kafka::Error{ErrorCode::kafka_storage_error, "the replica can't be read"});
         auto& here = **partition;
-        if (self->ask_.offset == FetchAsk::oldest) return self->looked_up(here.log().start());
+        if (self->ask_.offset == FetchAsk::oldest) return self->looked_up(here.tier().start());
         here.settle([self, &here](bool settled) {
             self->looked_up(newest_of(here, self->ask_.isolation != 0, settled));
         });

@@ -7,6 +7,7 @@
 #include "absl/random/random.h"
 #include "base/time.h"
 #include "broker/settings.h"
+#include "broker/shard/bucket_figures.h"
 #include "broker/shard/coalesced_request.h"
 #include "broker/shard/counters.h"
 #include "broker/shard/decision_cache.h"
@@ -66,6 +67,7 @@ struct Local {
     absl::BitGen random;
     metrics::Counters counters;
     std::function<LinkFiguresByName()> link_figures;  // unset until the links are open
+    std::function<BucketFigures()> bucket_figures;    // likewise, for the bucket
     std::shared_ptr<audit::Trail> audit;  // shared by all shards; null: audit.enable is off
     uint64_t dropped_connections = 0;     // connections dropped for bad input
     /// Keyed by the kind of warning, so that a flood of connections can't fill the log.

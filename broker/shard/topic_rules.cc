@@ -1,8 +1,10 @@
 #include "broker/shard/topic_rules.h"
 
 #include "base/contains.h"
+#include "config/bucket_options.h"
 #include "config/topic_options.h"
 #include "metadata/internal_topics.h"
+#include "metadata/tier.h"
 
 namespace broker {
 
@@ -42,6 +44,24 @@ SchemaRule schema_rule(const config::ConfigView& configs, const std::string& top
         rule.subject = topic + "-" + part;
     }
     return rule;
+}
+
+int64_t local_retention(int64_t local, int64_t overall) {
+    return local == config::same_as_retention ? overall : local;
+}
+
+/// The tier applies the overall retention. It also deletes what a longer local one would keep.
+void apply_tiering(const config::ConfigView& configs, const metadata::Topic& topic,
+                   replication::Partitions::Settings& settings) {
+    const base::TierConfig tier = metadata::tier_config(configs, topic);
+    // A later change of log.cleanup.policy must not remove the tombstones of uploaded records.
+    if (tier.enabled) settings.log.cleanup_compact = false;
+    if (!tier.uploads) return;
+    settings.options.has_local_retention = true;
+    settings.log.retention_ms = local_retention(
+        configs.topic_int(topic.name, config::local_retention_ms), tier.retention_ms);
+    settings.log.retention_bytes = local_retention(
+        configs.topic_int(topic.name, config::local_retention_bytes), tier.retention_bytes);
 }
 
 }  // namespace
@@ -100,6 +120,7 @@ replication::Partitions::Settings partition_settings(const config::ConfigView& c
     out.options.lag_max_ms = configs.broker_int("replica.lag.time.max.ms");
     out.options.slow_ms = configs.broker_int("replica.slow.threshold.ms");
     out.options.session_ms = configs.broker_int("broker.session.timeout.ms");
+    apply_tiering(configs, topic, out);
     return out;
 }
 

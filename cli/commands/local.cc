@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "cli/local/bucket.h"
 #include "cli/local/faults.h"
 #include "cli/local/foreground.h"
 #include "cli/local/port.h"
@@ -89,6 +90,7 @@ struct Start {
     std::optional<int32_t> only;
     bool detach = false;
     bool secure = false;
+    bool bucket = false;
     std::vector<std::string> set;
 
     base::Status run() const {
@@ -132,9 +134,10 @@ struct Start {
     }
 
     base::Status start_one() const {
-        if (brokers || secure || port == 0)
+        if (brokers || secure || bucket || port == 0)
             return base::invalid(std::string(brokers  ? "--brokers"
                                              : secure ? "--secure"
+                                             : bucket ? "--bucket"
                                                       : "--port 0") +
                                  " is of the whole cluster\nLeave it or ID out.");
         ASSIGN_OR_RETURN(const BrokerFolder folder, directory.broker(*only));
@@ -197,6 +200,7 @@ struct Start {
         std::filesystem::create_directories(path, error);
         if (error) return base::internal("can't make " + path + ": " + error.message());
         RETURN_IF_ERROR(turn_security_on(path));
+        if (bucket) RETURN_IF_ERROR(local::create_bucket(path));
         local::Foreground foreground(path, std::move(all), detach, common.format);
         RETURN_IF_ERROR(foreground.start(common.deadline()));
         claim.reset();
@@ -284,6 +288,9 @@ void add_start(CLI::App& local, Chosen& chosen) {
                         "last time, or 8081 for --port 9092; another if it is taken)");
     command->add_flag("--secure", start->secure,
                       "Encrypt, ask for log-ins and check rights (default: as last time)");
+    command->add_flag("--bucket", start->bucket,
+                      "Allow tiered topics, with the folder bucket in the cluster's directory as "
+                      "their store (default: as last time)");
     command->add_flag("--detach", start->detach, "Return once every broker serves");
     each_once(command->add_option(
         "--set", start->set,

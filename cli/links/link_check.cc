@@ -131,7 +131,8 @@ class LinkChecker {
                 else if (ours == nullptr || !base::parse(*ours, option.value).ok())
                     unsupported[option.name + "=" + option.value].push_back(topic.name);
             }
-        add_for(tiered, warning, "these topics use tiered storage, which Moldau lacks",
+        add_for(tiered, warning,
+                "these topics use tiered storage, which a copy can use only after its cut-over",
                 "Their remote records are copied too, and are not included in the size.");
         for (const auto& [option, topics] : unsupported)
             add_for(topics, warning, "Moldau does not accept " + option + " of",

@@ -9,6 +9,7 @@
 #include "absl/strings/str_replace.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/quorum.h"
+#include "cli/local/bucket.h"
 #include "cli/local/faults.h"
 #include "cli/local/port.h"
 #include "cli/local/properties.h"
@@ -256,6 +257,7 @@ base::Result<Started> start_broker(const Member& member, const std::string& vote
     };
     const Security security(folder.cluster_path());
     for (const std::string& one : addresses(member, voters, security.is_enabled())) set(one);
+    for (const std::string& one : bucket_options(folder.cluster_path())) set(one);
     if (security.is_enabled()) {
         ASSIGN_OR_RETURN(const auto options, security.broker_options(folder));
         for (const std::string& one : options) set(one);

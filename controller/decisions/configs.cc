@@ -16,6 +16,7 @@
 #include "controller/decisions/rebalance.h"
 #include "controller/decisions/registry_topic.h"
 #include "controller/decisions/security.h"
+#include "controller/decisions/tiers.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
 #include "metadata/records.h"
@@ -239,6 +240,7 @@ kafka::Outcome<Records> changed(const State& state, int8_t type, const std::stri
         if (auto e = check_together(next)) return *e;
         if (auto e = registry_configs_error(resource->now, next)) return *e;
         if (auto e = schema_validation_error(state.image, next)) return *e;
+        if (auto e = tiering_error(state, name, next)) return *e;
     }
     if (locks_out_clients(next) && !locks_out_clients(resource->now))
         return invalid_request(

@@ -14,6 +14,7 @@
 #include "metadata/link.h"
 #include "metadata/records.h"
 #include "metadata/safeguards.h"
+#include "metadata/tier.h"
 #include "security/rights/acls.h"
 #include "security/rights/quotas.h"
 
@@ -54,6 +55,8 @@ std::string link_with_encrypted_secrets(const metadata::Image& image) {
 /// cluster as it is; empty: they could.
 std::string needs_more_than(int16_t level, const State& state) {
     const auto at = " level " + std::to_string(level);
+    if (level < metadata::kLevelWithTiers && metadata::has_or_had_tiers(state.image))
+        return "there are topics that use or have used tiered storage, which" + at + " can't read";
     if (level < metadata::kLevelWithLinks && has_or_had_links(state.image))
         return "there are links, or topics that links copied, which" + at + " can't record";
     if (level < metadata::kLevelWithSchemaRegistry) {

@@ -13,6 +13,7 @@
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
 #include "metadata/link_records.h"
+#include "metadata/tier.h"
 
 namespace controller {
 
@@ -205,6 +206,7 @@ std::optional<std::string> why_irreversible(const metadata::Topic& topic,
                                             const kafka::AlterLinkRequest::Reversal& reversal) {
     if (topic.id != reversal.topic_id) return "the source's topic is not a copy of it";
     if (metadata::is_read_only_copy(topic)) return "it is a copy of link " + topic.copy->link;
+    if (metadata::is_or_was_tiered(topic)) return "it uses or has used tiered storage";
     if (reversal.copied_ends.size() < topic.partitions.size())
         return "it has more partitions than the source's; add them there";
     if (reversal.copied_ends.front() < 0) return "the source's topic has not been cut over";

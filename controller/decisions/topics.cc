@@ -12,6 +12,7 @@
 #include "controller/decisions/names.h"
 #include "controller/decisions/placement.h"
 #include "controller/decisions/registry_topic.h"
+#include "controller/decisions/tiers.h"
 #include "metadata/deleted_topic.h"
 #include "metadata/drained.h"
 #include "metadata/features.h"
@@ -150,6 +151,7 @@ kafka::Outcome<Planned> plan(const State& state, const CreatableTopic& topic,
     if (!configs) return configs.error();
     if (auto e = registry_creation_error(state.image, *configs)) return *e;
     if (auto e = schema_validation_error(state.image, *configs)) return *e;
+    if (auto e = tiering_error(state, topic.name, *configs)) return *e;
     return Planned{*std::move(replicas), *std::move(configs)};
 }
 

@@ -12,6 +12,7 @@
 #include "controller/decisions/partitions.h"
 #include "controller/decisions/reassignments.h"
 #include "controller/decisions/security.h"
+#include "controller/decisions/tiers.h"
 #include "controller/decisions/tokens.h"
 #include "controller/decisions/topics.h"
 #include "controller/service/overview.h"
@@ -132,6 +133,11 @@ Decided<kafka::ReportLogsResponse> decide(Service::Core& core,
                                           const kafka::ReportLogsRequest& request) {
     return decided(report_logs(core.state(), request),
                    fmt::format("log report of broker {}", request.broker_id));
+}
+
+Decided<kafka::CommitTierResponse> decide(Service::Core& core,
+                                          const kafka::CommitTierRequest& request) {
+    return decided(commit_tier(core.state(), request));
 }
 
 Decided<kafka::ElectLeadersResponse> decide(Service::Core& core,

@@ -9,6 +9,7 @@
 #include "kafka/messages/alter_user_scram_credentials.h"
 #include "kafka/messages/broker_heartbeat.h"
 #include "kafka/messages/broker_registration.h"
+#include "kafka/messages/commit_tier.h"
 #include "kafka/messages/create_acls.h"
 #include "kafka/messages/create_delegation_token.h"
 #include "kafka/messages/create_partitions.h"
@@ -46,6 +47,7 @@
     X(AlterUserScramCredentials)      \
     X(BrokerHeartbeat)                \
     X(BrokerRegistration)             \
+    X(CommitTier)                     \
     X(CreateAcls)                     \
     X(CreatePartitions)               \
     X(CreateTopics)                   \

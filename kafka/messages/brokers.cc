@@ -3,6 +3,7 @@
 #include "kafka/messages/alter_partition.h"
 #include "kafka/messages/broker_heartbeat.h"
 #include "kafka/messages/broker_registration.h"
+#include "kafka/messages/commit_tier.h"
 #include "kafka/messages/report_load.h"
 #include "kafka/messages/report_logs.h"
 #include "kafka/messages/report_node.h"
@@ -26,5 +27,7 @@ MOLDAU_WIRE(ReportLoadRequest);
 MOLDAU_WIRE(ReportLoadResponse);
 MOLDAU_WIRE(ReportNodeRequest);
 MOLDAU_WIRE(ReportNodeResponse);
+MOLDAU_WIRE(CommitTierRequest);
+MOLDAU_WIRE(CommitTierResponse);
 
 }  // namespace kafka

@@ -41,8 +41,8 @@ class LocalLog {
     virtual Offset purged() const { return 0; }
     /// Whether it may have lost records that it had synced.
     virtual bool incomplete() const { return false; }
-    /// Set while it has records that the reversal of a link has voided. Until they are truncated,
-    /// the replica neither leads nor follows.
+    /// Set while it has records that the reversal of a link has voided, or would lead with a log
+    /// that contradicts the tier. Until it is cut, the replica neither leads nor follows.
     virtual std::optional<Cut> reversal_cut() const { return std::nullopt; }
     /// The newest epoch of its lineage; -1: none.
     virtual LeaderEpoch last_epoch() const = 0;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/tier.h"
 #include "base/time.h"
 
 namespace replica {
@@ -72,6 +73,8 @@ struct Assignment {
     bool log_reports = false;            // the controller accepts them
     Copy copy = {};                      // for the shell, which passes it to the log first
     LeaderEpoch undelete_epoch = -1;     // for the shell; see metadata::Partition
+    base::Tier tier = {};                // for the shell
+    base::TierConfig tier_config = {};   // for the shell
 };
 
 /// Why a replica joined or left the ISR, or leads no more.

@@ -20,6 +20,12 @@ std::pair<base::ProducerId, base::Offset> producer_and_marker(
 
 }  // namespace
 
+kafka::Outcome<storage::LogRead> read_stored(const replication::Partition& partition,
+                                             base::Offset from, uint32_t max_bytes) {
+    if (!partition.tier().has_only(from)) return partition.held(from, max_bytes);
+    return partition.tier().read(from, partition.log().end(), max_bytes, true);
+}
+
 AbortedWindow::AbortedWindow(base::Offset from, base::Offset to,
                              std::vector<storage::AbortedTransaction> transactions)
     : from_(from), to_(to), transactions_(std::move(transactions)) {
@@ -49,6 +55,8 @@ std::optional<LogBatch> BatchReader::read(base::Offset offset) {
     const storage::Scan* scan = seek(offset);
     if (scan == nullptr || scan->header().next_offset() > end_) return std::nullopt;
     const kafka::BatchView& header = scan->header();
+    // The tier passes over batches without records.
+    if (header.base_offset() > offset) return LogBatch{header.base_offset() - 1, false};
     bool deliverable = header.count() > 0 && !header.control();
     if (deliverable && limits_.committed && header.transactional()) {
         if (!aborted_.covers(offset) && !load_aborted(offset)) return std::nullopt;
@@ -66,7 +74,7 @@ std::optional<LogBatch> BatchReader::read(base::Offset offset) {
 const storage::Scan* BatchReader::seek(base::Offset offset) {
     if (!scan_ || scan_->header().next_offset() != offset ||
         scan_->end() == scanned_.position + scanned_.size) {
-        auto found = partition_.held(offset, scan_bytes);
+        auto found = read_stored(partition_, offset, scan_bytes);
         if (!found.ok()) error = found.error();
         if (!found.ok() || found->slices.empty()) return nullptr;
         scan_.reset();
@@ -82,8 +90,10 @@ const storage::Scan* BatchReader::seek(base::Offset offset) {
 }
 
 bool BatchReader::load_aborted(base::Offset offset) {
-    const base::Offset to = std::min(offset + kAbortedWindowOffsets, end_);
-    AbortedLookup lookup{offset, to, partition_.log().aborted(offset, to)};
+    AbortedLookup lookup{offset, std::min(offset + kAbortedWindowOffsets, end_)};
+    lookup.search = partition_.tier().has_only(offset)
+                        ? partition_.tier().aborted(offset, lookup.to)
+                        : partition_.log().aborted(offset, lookup.to);
     if (lookup.search.blocks()) {
         blocking_lookup = std::move(lookup);
         return false;

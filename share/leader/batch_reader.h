@@ -14,6 +14,10 @@ class Partition;
 
 namespace share {
 
+/// Whole batches from the log or the tier; none while they are being downloaded.
+kafka::Outcome<storage::LogRead> read_stored(const replication::Partition&, base::Offset from,
+                                             uint32_t max_bytes);
+
 /// The aborted transactions of a range of offsets below the last stable offset.
 class AbortedWindow {
   public:

@@ -37,11 +37,19 @@ Error error_for_client(const Error& error) {
 std::optional<base::Offset> reset_offset(const replication::Partition& partition,
                                          const config::OffsetReset& reset) {
     using Kind = config::OffsetReset::Kind;
-    if (reset.kind == Kind::earliest) return partition.log().start();
+    if (reset.kind == Kind::earliest) return partition.tier().start();
     if (!partition.knows_newest()) return std::nullopt;
     const base::Offset end = partition.high_watermark();
     if (reset.kind == Kind::latest) return end;
     const auto since = std::max<base::TimestampMs>(io::wall_clock() - reset.duration_ms, 0);
+    const auto in_tier = partition.tier().try_search(since);
+    const auto search = in_tier.ok() ? *in_tier : std::nullopt;
+    if (!search) return std::nullopt;
+    for (const auto& batch : search->batches) {
+        const auto hit = batch.run();
+        if (!hit.ok()) return std::nullopt;
+        if (const auto& record = *hit) return record->offset;
+    }
     const auto found = partition.log().find_timestamp(since, end);
     if (!found.ok()) return std::nullopt;
     return found->value_or(storage::TimestampOffset{.offset = end}).offset;
@@ -88,7 +96,7 @@ replication::Partition* ServedPartition::refresh() {
     }
     if (core_) {
         core_->set_settings(dependencies_.environment.settings(shard_, key_.group));
-        core_->advance_log_start((*found)->log().start());
+        core_->advance_log_start((*found)->tier().start());
     }
     return *found;
 }
@@ -233,6 +241,7 @@ kafka::Outcome<uint32_t> ServedPartition::available_bytes(uint32_t max_bytes,
     const auto next = core->next_offset(shard_.now());
     const base::Offset end = (*partition)->readable_end(core->settings().read_committed);
     if (!next || *next >= end) return 0U;
+    if ((*partition)->tier().has_only(*next)) return max_bytes;
     const auto read = (*partition)->log().read(*next, end, max_bytes, true);
     // The fetch reports a failure.
     return read.ok() && read->next >= end ? std::min(read->bytes, max_bytes) : max_bytes;
@@ -401,13 +410,15 @@ std::optional<Error> ServedPartition::add_source(DeadLetterRequest& request) con
     const auto partition = dependencies_.partitions.find(key_.partition);
     if (!partition.ok()) return partition.error();
     auto& letters = request.letters;
-    const base::Offset log_start = (*partition)->log().start();
+    const base::Offset log_start = (*partition)->tier().start();
     if (letters.front().first_offset < log_start) {
         std::erase_if(letters, [&](const auto& some) { return some.first_offset >= log_start; });
         letters.back().last_offset = std::min(letters.back().last_offset, log_start - 1);
         return std::nullopt;
     }
-    auto source = (*partition)->held(letters.front().first_offset, kDeadLetterSourceBytes);
+    if (!(*partition)->tier().is_loaded(letters.front().first_offset))
+        return Error{ErrorCode::request_timed_out, "the records are still being downloaded"};
+    auto source = read_stored(**partition, letters.front().first_offset, kDeadLetterSourceBytes);
     if (!source.ok()) return source.error();
     request.source = *std::move(source);
     return std::nullopt;

@@ -1,0 +1,88 @@
+// The bucket and tiered storage.
+#include <algorithm>
+
+#include "broker/metrics/table.h"
+
+namespace broker::metrics {
+
+namespace {
+
+template <auto figure>
+uint64_t bucket_total(const Scrape& s) {
+    uint64_t total = 0;
+    for (const auto& shard : s.shards) total += shard->bucket.*figure;
+    return total;
+}
+
+template <auto figure>
+void add_bucket_total(const Scrape& s, Samples& to) {
+    to.add(bucket_total<figure>(s));
+}
+
+void add_bucket_unusable(const Scrape& s, Samples& to) {
+    to.add(
+        std::ranges::any_of(s.shards, [](const auto& shard) { return shard->bucket.is_unusable; }));
+}
+
+void add_failing_tiers(const Scrape& s, Samples& to) {
+    to.add(bucket_total<&BucketFigures::write_failing_partitions>(s), {"write"});
+    to.add(bucket_total<&BucketFigures::read_failing_partitions>(s), {"read"});
+}
+
+}  // namespace
+
+Section of_bucket() {
+    using Of = BucketFigures;
+    return {
+        "Tiered storage",
+        {
+            {"moldau_bucket_unusable",
+             Kind::gauge,
+             "",
+             {},
+             "1 if the last check of bucket.url has failed: the store is down, rejects the "
+             "credentials, or is not this cluster's. Also 1 if topics are tiered and this broker "
+             "has no bucket.url.",
+             add_bucket_unusable},
+            {"moldau_tier_upload_lag_bytes",
+             Kind::gauge,
+             "bytes",
+             {},
+             "Closed segments that this broker leads and has not finished uploading. They stay on "
+             "disk meanwhile.",
+             add_bucket_total<&Of::lag_bytes>},
+            {"moldau_tier_failing_partitions",
+             Kind::gauge,
+             "partitions",
+             {"operation"},
+             "Led partitions whose last upload, deletion or commit has failed (write), or in which "
+             "a read found a missing, damaged or undecryptable object in the last minute (read).",
+             add_failing_tiers},
+            {"moldau_tier_uploaded_bytes_total",
+             Kind::counter,
+             "bytes",
+             {},
+             "Record batches that were written to the bucket.",
+             add_bucket_total<&Of::uploaded_bytes>},
+            {"moldau_tier_downloaded_bytes_total",
+             Kind::counter,
+             "bytes",
+             {},
+             "Read from the bucket for clients, including read-ahead.",
+             add_bucket_total<&Of::downloaded_bytes>},
+            {"moldau_tier_failed_downloads_total",
+             Kind::counter,
+             "requests",
+             {},
+             "Such reads that have failed.",
+             add_bucket_total<&Of::failed_downloads>},
+            {"moldau_tier_cache_bytes",
+             Kind::gauge,
+             "bytes",
+             {},
+             "Memory that downloads use, of bucket.cache.bytes.",
+             add_bucket_total<&Of::cached_bytes>},
+        }};
+}
+
+}  // namespace broker::metrics

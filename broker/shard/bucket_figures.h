@@ -1,0 +1,19 @@
+#pragma once
+#include <cstdint>
+
+namespace broker {
+
+/// One shard's use of the bucket, for the metrics.
+struct BucketFigures {
+    bool is_unusable = false;  // only on the first shard
+    uint64_t uploaded_bytes = 0;
+    uint64_t downloaded_bytes = 0;
+    uint64_t failed_downloads = 0;
+    uint64_t cached_bytes = 0;
+    // Of the partitions that the shard leads.
+    uint64_t lag_bytes = 0;
+    uint64_t write_failing_partitions = 0;
+    uint64_t read_failing_partitions = 0;
+};
+
+}  // namespace broker

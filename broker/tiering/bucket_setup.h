@@ -1,0 +1,24 @@
+#pragma once
+#include <memory>
+
+#include "broker/settings.h"
+#include "io/object/store.h"
+#include "io/shard.h"
+#include "tiering/key_ring.h"
+
+namespace broker {
+
+/// The store and the keys that the bucket.* options name.
+struct BucketSetup {
+    bool is_configured = false;
+    std::unique_ptr<io::Shards> threads;  // null unless `is_configured`
+    /// Unless `is_configured`, every call fails at once with kFailedPrecondition.
+    std::unique_ptr<io::object::Store> store;
+    tiering::KeyRing keys;
+
+    /// Reads the files that the options name, but does not contact the store. kInvalidArgument
+    /// names the option.
+    static base::Result<BucketSetup> open(const Settings&);
+};
+
+}  // namespace broker

@@ -1,0 +1,20 @@
+#pragma once
+#include <optional>
+#include <string>
+
+#include "controller/decisions/decision.h"
+#include "kafka/errors.h"
+#include "kafka/messages/commit_tier.h"
+
+namespace controller {
+
+/// Accepts a proposal only from the current leader, for the bucket that the other tiers are in, and
+/// if base::accept_proposal() does.
+Decision<kafka::CommitTierResponse> commit_tier(const State&, const kafka::CommitTierRequest&);
+
+/// The error for giving a topic, which need not exist yet, these configs: by Kafka's rules for
+/// tiered storage.
+std::optional<kafka::Error> tiering_error(const State&, const std::string& topic,
+                                          const config::Configs&);
+
+}  // namespace controller

@@ -1,0 +1,103 @@
+#pragma once
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+
+#include "base/function.h"
+#include "base/tier.h"
+#include "kafka/errors.h"
+#include "replication/replica/local_log.h"
+#include "replication/replica/types.h"
+#include "storage/log.h"
+
+namespace tiering {
+struct Context;
+}
+
+namespace replication {
+
+class Partition;
+
+/// The records of a partition that precede its log, in the bucket. Replication knows only the log,
+/// and clients see both as one. Only the leader reads and changes the tier. Part of its Partition,
+/// and used on the same shard. See docs/decisions/0061-the-tier-lies-in-front-of-the-log.md.
+class PartitionTier {
+  public:
+    /// The batches to search for a timestamp, before the log is searched.
+    struct Search {
+        base::TimestampMs target = -1;
+        storage::PostponedSearches batches;
+    };
+    struct Figures {
+        uint64_t lag_bytes = 0;  // of the segments that are ready to be uploaded
+        bool writes_fail = false;
+        bool reads_fail = false;
+    };
+    /// As a timestamp to search for: the largest one.
+    static constexpr base::TimestampMs max_timestamp = -3;
+
+    explicit PartitionTier(Partition&);
+    ~PartitionTier();
+
+    /// Call before the first assignment. Without it the tier is neither read nor changed.
+    void connect(tiering::Context* context) { context_ = context; }
+
+    const base::Tier& committed() const { return tier_; }
+    bool is_enabled() const { return config_.enabled; }
+    /// The log start offset that clients see.
+    base::Offset start() const;
+    /// Whether the offset is in the bucket and not on disk.
+    bool has_only(base::Offset) const;
+    /// Nullopt unless this replica leads a partition that is or was tiered.
+    std::optional<Figures> figures() const;
+
+    // For offsets that has_only() accepts. While the store is unavailable, nothing is ever loaded.
+
+    /// Whether read() would return records or an error. If not, their download is started.
+    bool is_loaded(base::Offset) const;
+    /// Calls `done` later on the partition's shard: once is_loaded(), or after
+    /// remote.fetch.max.wait.ms.
+    void load(base::Offset, base::Function<void()> done) const;
+    /// As storage::Log::read(), but without records unless is_loaded().
+    kafka::Outcome<storage::LogRead> read(base::Offset from, base::Offset limit, uint32_t max_bytes,
+                                          bool at_least_one) const;
+    /// The aborted transactions from a loaded offset on. Lowers `to` to where they are known.
+    storage::AbortedSearch aborted(base::Offset from, base::Offset& to) const;
+
+    /// Nullopt while a download is needed, which it starts.
+    kafka::Outcome<std::optional<Search>> try_search(base::TimestampMs) const;
+    /// Waits for the downloads, for `timeout` or else for remote.list.offsets.request.timeout.ms.
+    /// If `done` gets no error, the partition is still open.
+    void search(base::TimestampMs, std::optional<std::chrono::milliseconds> timeout,
+                base::Function<void(kafka::Outcome<Search>)> done) const;
+
+  private:
+    friend class Partition;
+    class Leader;
+
+    // For the partition.
+
+    /// Before the replica gets the assignment.
+    void assign(const replica::Assignment&);
+    /// After each assignment, and each change of the role.
+    void follow_role();
+    void maintain(base::TimestampMs now);
+    void close();
+    /// The cut that a new leader needs, so that no offset in the bucket gets another record.
+    std::optional<replica::Cut> cut() const;
+    /// Retention may remove the segments that end at or before this.
+    base::Offset retention_limit() const;
+    /// Whether DeleteRecords must call commit_start() first.
+    bool needs_commit(base::Offset start) const { return leader_ && start > this->start(); }
+    /// If `done` gets no error, the partition is still open, and has that start.
+    void commit_start(base::Offset, base::Function<void(std::optional<kafka::Error>)> done);
+
+    Partition& partition_;
+    tiering::Context* context_ = nullptr;
+    base::Tier tier_;
+    base::TierConfig config_;
+    std::shared_ptr<Leader> leader_;
+};
+
+}  // namespace replication
