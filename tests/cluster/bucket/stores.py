@@ -1,0 +1,106 @@
+"""Object stores on this machine that tests can list and switch off."""
+
+import contextlib
+import os
+import pathlib
+import shutil
+import subprocess
+from xml.etree import ElementTree
+
+from tests.harness.children import spawn
+from tests.harness.paths import ROOT
+from tests.harness.ports import free_port
+from tests.harness.waiting import wait_until
+
+SERVERS = ROOT / "build/programs/s3"
+USER, PASSWORD = "moldau", "a secret/of+the=test"
+
+
+class Folder:
+    def __init__(self, path):
+        self.path = path
+        path.mkdir()
+        self.settings = [f"bucket.url={path}"]
+
+    def keys(self):
+        return [str(pathlib.Path(folder, name).relative_to(self.path))
+                for folder, _, names in os.walk(self.path / "topics") for name in names]
+
+    @contextlib.contextmanager
+    def down(self):
+        away = self.path.rename(self.path.with_name("away"))
+        yield
+        away.rename(self.path)
+
+    def close(self):
+        pass
+
+
+def program(name):
+    """From the PATH, or else from conda-forge."""
+    if found := shutil.which(name):
+        return found
+    if not (SERVERS / "bin" / name).exists():
+        assert shutil.which("micromamba"), f"install {name}, or micromamba, which then installs it"
+        subprocess.run(["micromamba", "create", "-y", "-q", "-p", SERVERS, "-c", "conda-forge", "minio-server",
+                        "seaweedfs"], check=True)
+    return SERVERS / "bin" / name
+
+
+class S3Server:
+    def __init__(self, path):
+        self.path = path
+        path.mkdir()
+        self.port = free_port(4, start=21000)
+        self.url = f"http://127.0.0.1:{self.port}"
+        keys = path.with_name("credentials")
+        keys.write_text(f"aws_access_key_id={USER}\naws_secret_access_key={PASSWORD}\n")
+        self.settings = ["bucket.url=s3://tests/a prefix", f"bucket.endpoint={self.url}",
+                         f"bucket.credentials.file={keys}"]
+        self.start()
+
+    def command(self):
+        raise NotImplementedError
+
+    def start(self):
+        environment = {**os.environ, "MINIO_ROOT_USER": USER, "MINIO_ROOT_PASSWORD": PASSWORD, "MINIO_UPDATE": "off",
+                       "AWS_ACCESS_KEY_ID": USER, "AWS_SECRET_ACCESS_KEY": PASSWORD}
+        with self.path.with_name("server.log").open("ab") as log:
+            self.process = spawn(self.command(), env=environment, stdout=log, stderr=log)
+        wait_until(lambda: self.request("PUT", "/tests")[0] in ("200", "409"), "the server has the bucket")
+
+    def request(self, method, target):
+        """(status, body)"""
+        done = subprocess.run(["curl", "-s", "-m", "10", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user",
+                               f"{USER}:{PASSWORD}", "-w", "%{http_code}", "-X", method, self.url + target],
+                              capture_output=True, text=True, check=False)
+        return done.stdout[-3:], done.stdout[:-3]
+
+    def keys(self):
+        status, body = self.request("GET", "/tests?list-type=2")
+        assert status == "200", body
+        keys = [key.text.removeprefix("a prefix/") for key in ElementTree.fromstring(body).iterfind(".//{*}Key")]
+        return [key for key in keys if key.startswith("topics/") and not key.endswith("/")]
+
+    @contextlib.contextmanager
+    def down(self):
+        self.close()
+        yield
+        self.start()
+
+    def close(self):
+        self.process.kill()
+        self.process.wait()
+
+
+class Minio(S3Server):
+    def command(self):
+        return [program("minio"), "server", self.path, "--address", f"127.0.0.1:{self.port}", "--console-address",
+                f"127.0.0.1:{self.port + 1}"]
+
+
+class SeaweedFs(S3Server):
+    def command(self):
+        return [program("weed"), "server", f"-dir={self.path}", "-ip=127.0.0.1", "-master.telemetry=false", "-s3",
+                f"-s3.port={self.port}", f"-master.port={self.port + 1}", f"-volume.port={self.port + 2}",
+                f"-filer.port={self.port + 3}", "-master.volumeSizeLimitMB=256", "-volume.max=100"]
