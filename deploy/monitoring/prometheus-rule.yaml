@@ -274,6 +274,24 @@ spec:
             summary: "The schema registry on {{ $labels.instance }} keeps failing requests"
             runbook_url: docs/runbooks/alerts.md#moldauschemaregistryfails
 
+        - alert: MoldauBucketUnusable
+          expr: moldau_bucket_unusable > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $labels.instance }} can't use its bucket, so tiered topics fill its disks"
+            runbook_url: docs/runbooks/alerts.md#moldaubucketunusable
+
+        - alert: MoldauTieredPartitionsFail
+          expr: moldau_tier_failing_partitions > 0
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: "{{ $labels.instance }} can't {{ $labels.operation }} the tier of {{ $value }} partitions"
+            runbook_url: docs/runbooks/alerts.md#moldautieredpartitionsfail
+
         - alert: MoldauLinkPartitionsFailed
           expr: sum by (namespace, job, link) (moldau_link_failed_partitions) > 0
           for: 1m

@@ -465,6 +465,25 @@ tests:
         eval_time: 13m
         exp_samples: [{labels: '{alertname="MoldauSchemaRegistryFails", job="m"}', value: 1}]
 
+  - name: a bucket that is down, and one that fails for a moment
+    interval: 1m
+    input_series:
+      - series: moldau_bucket_unusable{job="m", instance="down"}
+        values: 0x4 1x10
+      - series: moldau_tier_failing_partitions{job="m", instance="down", operation="write"}
+        values: 0x4 3x10
+      - series: moldau_bucket_unusable{job="m", instance="well"}
+        values: 0x9 1 1 0x3
+      - series: moldau_tier_failing_partitions{job="m", instance="well", operation="write"}
+        values: 0x9 3 3 0x3
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="MoldauBucketUnusable", instance="down"}', value: 1}
+          - {labels: '{alertname="MoldauTieredPartitionsFail", instance="down"}', value: 1}
+
   - name: a link that has stopped and lags, and one that lags for a moment after an election
     interval: 1m
     input_series:

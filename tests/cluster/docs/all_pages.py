@@ -27,6 +27,7 @@ PAGES = {
     "monitoring": [*cluster(), *ORDERS],
     "lab": [*cluster(), *ORDERS],
     "links": [*cluster(), *SOURCE],
+    "tiering": [],
     "runbooks/alerts": cluster(),
     "runbooks/authority": given("moldau certificate make moldau-node --dir old --host moldau-0"),
     "runbooks/compaction": cluster(),
