@@ -95,7 +95,8 @@ size_t count_expired(const Manifest& manifest, base::Offset start, const base::T
         const bool is_too_old = config.retention_ms >= 0 && now - newest > config.retention_ms;
         const bool is_in_excess =
             config.retention_bytes >= 0 && total >= static_cast<uint64_t>(config.retention_bytes);
-        if (entry.is_page() || !(entry.end <= start || is_too_old || is_in_excess)) break;
+        const bool is_expired = entry.end <= start || is_too_old || is_in_excess;
+        if (entry.is_page() || !is_expired) break;
         ++count;
     }
     return count;
