@@ -17,6 +17,8 @@ from tests.support.builtin_scenarios import LOCAL, short
 from tests.support.workload import Workload
 
 BROKEN, MISSED = 1, 3
+# These move many leaders between running brokers, which can stall Debian's librdkafka: see docs/compatibility.md.
+LEADER_WAVES = {"scale-up", "scale-down", "zone-outage"}
 
 
 @pytest.fixture
@@ -56,7 +58,8 @@ def leaders_of(cluster, topic):
 
 @pytest.mark.parametrize("path", LOCAL, ids=lambda path: path.stem)
 def test_nothing_is_lost(lab, tmp_path, path):
-    result, report = lab(short(path), "--rate", 300)
+    client = "native" if path.stem in LEADER_WAVES else "librdkafka"
+    result, report = lab(short(path), "--rate", 300, "--client", client)
     assert result.code == OK, result
     assert report["verdict"] == "kept"
     assert (tmp_path / "report/report.html").stat().st_size > 1000
