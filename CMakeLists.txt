@@ -26,7 +26,8 @@ else()
 endif()
 # The layers, lowest first; tests/layering.py holds the list of who may include whom.
 foreach(folder base proto security config io kafka metadata kafka_client storage/store storage tiering controller
-        replication coordination groups link share transactions registry broker client cli lab app bench examples tests)
+        replication coordination groups link share transactions registry backup broker client cli lab app bench examples
+        tests)
     if(EXISTS ${CMAKE_SOURCE_DIR}/${folder}/CMakeLists.txt)
         add_subdirectory(${folder} ${only_on_demand})
     endif()

@@ -86,10 +86,12 @@ moldau_library(broker
         replicas/deleted_space.cc replicas/load_reporter.cc
         replicas/cleaning.cc replicas/log_reporter.cc replicas/move_options.cc replicas/set_aside.cc
         rpc/consumer_member.cc rpc/donors.cc rpc/member_broker.cc rpc/share_member.cc
+        backup/backups.cc backup/home_cluster.cc backup/node_restore.cc backup/restore_plan.cc handlers/backups.cc
+        network/broker_connections.cc
         settings.cc metrics/of_bucket.cc tiering/bucket_setup.cc tiering/tiers.cc
     APART ${console_files} network/request_limits.cc
     DEPS
-        kafka_client link_sync links schema_remote
+        backup kafka_client link_sync links schema_remote
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc
         share_leader registry_api registry_core
         quorum replication replication_streams groups share transactions identity rights tls absl::flat_hash_map

@@ -23,6 +23,7 @@ class Coordinators;
 namespace broker {
 
 class Access;
+class BackupService;
 class ClientUsage;
 class ControllerLink;
 class FairWorker;
@@ -59,6 +60,7 @@ struct Services {
     SchemaRegistry* schema_registry = nullptr;    // likewise
     ProduceForwarding* produce_forwarding = nullptr;  // likewise
     FairWorker* request_worker = nullptr;             // likewise; runs the costly parts of requests
+    BackupService* backups = nullptr;                 // likewise
 };
 
 }  // namespace broker

@@ -61,6 +61,7 @@ moldau_library(cli
         commands/topic_selection.cc terminal/client_arguments.cc
         commands/schema.cc commands/schema_changes.cc commands/schema_config.cc commands/schema_diff.cc
         commands/schema_import.cc
+        backups/backup_choice.cc backups/topic_restore.cc cluster/backups.cc commands/backup.cc commands/restore.cc
         commands/link.cc commands/link_checks.cc commands/link_cut_over.cc
         links/link_check.cc links/link_flags.cc links/link_requests.cc links/link_reversal.cc links/link_verify.cc
         links/link_view.cc links/link_wait.cc links/log_cursor.cc links/rights_verify.cc links/source_survey.cc

@@ -49,6 +49,18 @@ std::vector<base::Option> bucket_options() {
               "part, and at least 32 MiB.")
             .at_least(0)
             .own(),
+        int64(backup_interval_ms, 0,
+              "The time between scheduled backups, which need bucket.url and bucket.key.file. 0: "
+              "there is no schedule.")
+            .at_least(0)
+            .in(cluster)
+            .own(),
+        int64(backup_retention_ms, int64_t{7} * 24 * 3600 * 1000,
+              "How far back a cluster can be restored. A backup is deleted once a later one is "
+              "older than this. -1: never.")
+            .at_least(-1)
+            .in(cluster)
+            .own(),
     };
 }
 

@@ -18,6 +18,8 @@ inline constexpr const char* bucket_credentials_file = "bucket.credentials.file"
 inline constexpr const char* bucket_ca_file = "bucket.ca.file";
 inline constexpr const char* bucket_key_file = "bucket.key.file";
 inline constexpr const char* bucket_cache_bytes = "bucket.cache.bytes";
+inline constexpr const char* backup_interval_ms = "backup.interval.ms";
+inline constexpr const char* backup_retention_ms = "backup.retention.ms";
 
 // Of a topic.
 inline constexpr const char* remote_storage_enable = "remote.storage.enable";
@@ -28,7 +30,7 @@ inline constexpr const char* local_retention_bytes = "local.retention.bytes";
 /// The value of those two that stands for retention.ms and retention.bytes.
 inline constexpr int64_t same_as_retention = -2;
 
-/// The rows of broker_options() for the bucket and for tiered storage.
+/// The rows of broker_options() for the bucket, tiered storage and backups.
 std::vector<base::Option> bucket_options();
 /// The rows of topic_options() for tiered storage.
 std::vector<base::Option> tiered_topic_options();

@@ -18,6 +18,7 @@ namespace {
 constexpr SharedOption kSharedOptions[] = {
     {"audit.retention.bytes"},
     {"audit.retention.ms"},
+    {"backup.retention.ms"},
     {"default.replication.factor"},
     {kDeletedTopicMinFree, SharedOption::Safer::smaller},
     {kDeletedTopicRetention},

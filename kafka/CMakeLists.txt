@@ -5,7 +5,7 @@ moldau_library(kafka
         messages/transactions.cc
     COLD
         messages/admin.cc messages/brokers.cc messages/configs.cc messages/group_admin.cc messages/placement.cc
-        messages/links.cc
+        backup_status.cc messages/backups.cc messages/links.cc
         messages/quorum.cc messages/security.cc messages/topics.cc
         group_description.cc
     DEPS base rights absl::strings)

@@ -111,6 +111,9 @@ enum class ApiKey : int16_t {
     describe_links = 20'001,
     alter_deleted_topic = 20'002,
     describe_deleted_topics = 20'003,
+    create_backup = 20'004,
+    describe_backups = 20'005,
+    cut_backup = 20'006,
 };
 
 /// From its first flexible version on (KIP-482) a message has varint lengths and tagged fields, and
@@ -212,6 +215,9 @@ inline constexpr auto apis = std::to_array<Api>({
     {ApiKey::describe_links, "DescribeLinks", {0, 0}, 0},
     {ApiKey::alter_deleted_topic, "AlterDeletedTopic", {0, 0}, 0},
     {ApiKey::describe_deleted_topics, "DescribeDeletedTopics", {0, 0}, 0},
+    {ApiKey::create_backup, "CreateBackup", {0, 0}, 0},
+    {ApiKey::describe_backups, "DescribeBackups", {0, 0}, 0},
+    {ApiKey::cut_backup, "CutBackup", {0, 0}, 0},
 });
 
 /// What can be read and written, but is not served: ApiVersions doesn't tell of it, and a request

@@ -201,6 +201,9 @@ inline constexpr auto api_rights = [] {
         {ApiKey::describe_links, on_cluster(describe)},
         {ApiKey::alter_deleted_topic, on_cluster(alter)},
         {ApiKey::describe_deleted_topics, on_cluster(describe)},
+        {ApiKey::create_backup, on_cluster(alter)},
+        {ApiKey::describe_backups, on_cluster(describe)},
+        {ApiKey::cut_backup, on_cluster(cluster_action)},
     });
 }();
 

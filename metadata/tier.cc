@@ -28,6 +28,12 @@ bool has_or_had_tiers(const Image& image) {
     return !image.tier_removals().empty();
 }
 
+base::BrokerId bucket_keeper(const Image& image) {
+    for (const auto& [id, broker] : image.brokers())
+        if (image.active(id)) return id;
+    return kNoBroker;
+}
+
 std::optional<int64_t> bucket_in_use(const Image& image) {
     for (const auto& [name, topic] : image.topics())
         for (const auto& tier : topic->tiers)

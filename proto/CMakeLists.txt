@@ -44,6 +44,10 @@ generate(tiering.pb --cpp_out=${generated})
 moldau_library(proto_tiering COLD ${generated}/proto/tiering.pb.cc DEPS protobuf::libprotobuf)
 target_include_directories(moldau_proto_tiering SYSTEM PUBLIC ${generated})
 
+generate(backup.pb --cpp_out=${generated})
+moldau_library(proto_backup COLD ${generated}/proto/backup.pb.cc DEPS protobuf::libprotobuf)
+target_include_directories(moldau_proto_backup SYSTEM PUBLIC ${generated})
+
 # The services, apart from the messages: most who read messages need no gRPC.
 set(sources)
 foreach(name broker controller raft reflection_v1 reflection_v1alpha replication)

@@ -118,6 +118,8 @@ CleaningStats Cleaning::stats() const {
             .since_last_run = io::monotonic_clock() - last_run_.load(std::memory_order_relaxed)};
 }
 
+bool Cleaning::is_paused() const { return io::monotonic_clock() < paused_until_; }
+
 void Cleaning::schedule_scan(milliseconds pause) {
     busy_ = false;
     timer_ = nullptr;
@@ -170,7 +172,7 @@ void Cleaning::on_scan_result(const ScanResult& found) {
     last_run_ = home_.now();
     if (!scan_.best) behind_since_.reset();
     else if (!behind_since_) behind_since_ = home_.now();
-    if (!scan_.best || stopped_ || !options_.on)
+    if (!scan_.best || stopped_ || !options_.on || is_paused())
         return schedule_scan(std::max(options_.backoff, min_cleaner_backoff));
     partitions_.home(*scan_.best)
         .post([this, id = *scan_.best, log_dir = scan_.log_dir, options = options_] {
@@ -189,7 +191,8 @@ void Cleaning::begin(const TopicPartition& id, size_t log_dir, const CleaningOpt
     const auto high_watermark = partition ? partition->high_watermark() : 0;
     const auto dirty = partition ? partition->log().compaction().find_dirty(high_watermark, now)
                                  : storage::cleaner::Dirty();
-    if (!dirty.due) return home_.post([this, id] { on_pass_ended(id, std::nullopt); });
+    if (!dirty.due || is_paused())
+        return home_.post([this, id] { on_pass_ended(id, std::nullopt); });
     auto job = std::make_shared<Job>(id, log_dir, partition->log(), options, high_watermark, dirty);
     job->started_at = job->due = partitions_.home(id).now();
     partition->pause_retention();

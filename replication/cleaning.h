@@ -28,6 +28,8 @@ class Cleaning {
 
     /// Thread-safe. The first call starts the cleaner.
     void set_options(const CleaningOptions&);
+    /// Thread-safe. No pass begins before this time of io::monotonic_clock; a running one goes on.
+    void pause_until(base::InstantMs end) { paused_until_ = end; }
     /// Call on the first shard. No further work is started.
     void stop();
     /// Thread-safe.
@@ -53,6 +55,7 @@ class Cleaning {
     using Delays = std::map<base::TopicPartition, Delay>;
 
     void schedule_scan(std::chrono::milliseconds);
+    bool is_paused() const;
     void scan();
     ScanResult scan_shard(io::Shard&, const Delays&);
     void on_scan_result(const ScanResult&);
@@ -85,6 +88,7 @@ class Cleaning {
     std::atomic<size_t> uncleanable_ = 0;
     std::atomic<int64_t> dirty_percent_ = 0;
     std::atomic<base::InstantMs> last_run_;
+    std::atomic<base::InstantMs> paused_until_ = 0;
 };
 
 }  // namespace replication

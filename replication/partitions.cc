@@ -22,24 +22,6 @@ namespace replication {
 using base::TopicPartition;
 using kafka::ErrorCode;
 
-namespace {
-
-std::string directory_name(const TopicPartition& id) {
-    return id.topic.to_string() + "." + std::to_string(id.index);
-}
-
-std::optional<TopicPartition> parse_directory_name(const std::string& name) {
-    const size_t dot = name.find('.');
-    if (dot == std::string::npos) return std::nullopt;
-    const auto topic = base::Uuid::parse(std::string_view(name).substr(0, dot));
-    TopicPartition id;
-    if (!topic || !absl::SimpleAtoi(name.substr(dot + 1), &id.index)) return std::nullopt;
-    id.topic = *topic;
-    return id;
-}
-
-}  // namespace
-
 Partitions::Partitions(io::Shards& shards, io::Disk& disk, storage::Store& store,
                        base::BrokerId self, std::vector<std::string> log_dirs,
                        uint64_t reserve_bytes, const std::vector<std::string>& offline)
@@ -123,6 +105,20 @@ storage::Log::Place Partitions::place(const TopicPartition& id, size_t log_dir,
 
 storage::Log::Place Partitions::place(const TopicPartition& id, size_t log_dir) const {
     return place(id, log_dir, directory_name(id));
+}
+
+std::string Partitions::directory_name(const TopicPartition& id) {
+    return id.topic.to_string() + "." + std::to_string(id.index);
+}
+
+std::optional<TopicPartition> Partitions::parse_directory_name(const std::string& name) {
+    const size_t dot = name.find('.');
+    if (dot == std::string::npos) return std::nullopt;
+    const auto topic = base::Uuid::parse(std::string_view(name).substr(0, dot));
+    TopicPartition id;
+    if (!topic || !absl::SimpleAtoi(name.substr(dot + 1), &id.index)) return std::nullopt;
+    id.topic = *topic;
+    return id;
 }
 
 std::string Partitions::log_name(const std::string& topic, base::PartitionIndex index) {
@@ -356,6 +352,8 @@ void Partitions::scrub(const ScrubOptions& options, Donors& donors) {
 }
 
 void Partitions::clean(const CleaningOptions& options) { cleaning_->set_options(options); }
+
+void Partitions::pause_cleaning_until(base::InstantMs end) { cleaning_->pause_until(end); }
 
 CleaningStats Partitions::cleaning() const { return cleaning_->stats(); }
 

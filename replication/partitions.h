@@ -98,6 +98,9 @@ class Partitions {
     BackgroundThrottle& background() { return background_; }
     base::BrokerId self() const { return self_; }
     io::Shard& home(const base::TopicPartition&) const;
+    /// Of the partition's directory within a log directory.
+    static std::string directory_name(const base::TopicPartition&);
+    static std::optional<base::TopicPartition> parse_directory_name(const std::string&);
     /// Of a broker with so many shards.
     static size_t shard_of(const base::TopicPartition&, size_t shards);
 
@@ -172,8 +175,9 @@ class Partitions {
     /// outlives the shards' work.
     void scrub(const ScrubOptions&, Donors& donors);
     /// Compacts logs whose topics want it from now on, or as told last: see Cleaning. From any
-    /// thread, as is the other.
+    /// thread, as are the others.
     void clean(const CleaningOptions&);
+    void pause_cleaning_until(base::InstantMs);
     CleaningStats cleaning() const;
     /// Bounds the records that followers set aside: see set_aside::Files. From any thread, as is
     /// the other.

@@ -212,6 +212,10 @@ base::Status LogCompaction::finish(const cleaner::Pass& pass) {
     return log_.store_checkpoint(std::move(batch), Store::Durability::buffered);
 }
 
+bool LogCompaction::is_or_was_enabled() const {
+    return log_.config_.cleanup_compact || cleaned_ > 0;
+}
+
 base::Status LogCompaction::settle(base::Offset all, base::TimestampMs now) {
     RETURN_IF_ERROR(log_.health_);
     const base::Offset before = settled_.offset();

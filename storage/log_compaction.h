@@ -55,6 +55,7 @@ class LogCompaction {
 
     /// The log is compacted below this offset; 0: nothing is known.
     base::Offset cleaned() const { return cleaned_; }
+    bool is_or_was_enabled() const;
     /// Updated by each swap, before the pass ends.
     const Forgotten& forgotten() const { return forgotten_; }
     /// Call periodically with the offset that all replicas have compacted to: see cleaner::Settled.

@@ -64,6 +64,12 @@ void append(base::Bytes& to, base::View bytes) { to.insert(to.end(), bytes.begin
 
 }  // namespace
 
+std::string KeyRing::new_key() {
+    base::Bytes secret(kKeyBytes);
+    CHECK(RAND_bytes(raw(secret.data()), static_cast<int>(secret.size())) == 1);
+    return absl::Base64Escape(std::string(base::as_text(secret)));
+}
+
 base::Result<KeyRing> KeyRing::parse(std::string_view text) {
     constexpr std::string_view advice = "; make one with: openssl rand -base64 32";
     ASSIGN_OR_RETURN(const auto lines, base::content_lines(text, "#"));

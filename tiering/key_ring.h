@@ -22,6 +22,8 @@ class KeyRing {
     KeyRing() = default;
     /// From the text of bucket.key.file. kInvalidArgument names the line.
     static base::Result<KeyRing> parse(std::string_view text);
+    /// A random line for that file.
+    static std::string new_key();
 
     bool encrypts() const { return !keys_.empty(); }
     /// Seals, in place, the bytes of an object from `place.position` to its end.

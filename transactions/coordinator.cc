@@ -83,6 +83,8 @@ void Coordinator::unload(ErrorCode reason) {
     requests_.refuse_all(reason);  // including those that wait for a busy id
     early_timer_.reset();
     for (auto& early : std::exchange(early_, {})) early.reply({.error = reason});
+    if (auto hold = std::exchange(hold_, std::nullopt))
+        for (auto& commit : hold->commits) commit.reply({.error = reason});
 }
 
 std::unique_ptr<coordination::ReplayBuffer> Coordinator::new_replay_buffer() {
@@ -148,7 +150,33 @@ void Coordinator::accept_early() {
         accept(std::move(early.request), std::move(early.reply));
 }
 
+bool Coordinator::hold_commits(const base::Uuid& cut, std::chrono::milliseconds duration) {
+    if (availability() != ErrorCode::none) return false;
+    if (!hold_)
+        hold_ = Hold{cut, shard().after(duration,
+                                        bind_to_incarnation([](Coordinator& c) { c.end_hold(); }))};
+    return hold_->cut == cut && !requests_.has_commit() && !transactions_->is_committing();
+}
+
+bool Coordinator::release_commits(const base::Uuid& cut) {
+    if (!hold_ || hold_->cut != cut) return false;
+    const bool is_only_leader = availability() == ErrorCode::none;
+    end_hold();
+    return is_only_leader;
+}
+
+void Coordinator::end_hold() {
+    auto commits = std::move(hold_->commits);
+    hold_.reset();
+    for (auto& commit : commits) accept(std::move(commit.request), std::move(commit.reply));
+}
+
 void Coordinator::accept(Request request, Requests::Reply reply) {
+    if (hold_ && is_commit(request)) {
+        if (hold_->commits.size() >= config_.requests_max)
+            return reply({.error = ErrorCode::concurrent_transactions});
+        return hold_->commits.push_back({std::move(request), std::move(reply)});
+    }
     const auto error = requests_.full() ? ErrorCode::concurrent_transactions : refusal(request);
     if (error != ErrorCode::none) return reply({.error = error});
     const bool adds = std::holds_alternative<AddPartitions>(request);

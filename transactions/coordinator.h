@@ -1,4 +1,5 @@
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -7,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/uuid.h"
 #include "coordination/listing.h"
 #include "coordination/partition_coordinator.h"
 #include "io/shard.h"
@@ -44,6 +46,12 @@ class Coordinator final : public coordination::PartitionCoordinator {
     coordination::Page<ListedTransaction> list(const kafka::ListTransactionsRequest&,
                                                const std::string& from) const;
 
+    /// Delays new commits for a backup's cut, until release_commits() or for `duration`. Returns
+    /// whether they are held for this cut, and all earlier commits have their markers.
+    bool hold_commits(const base::Uuid& cut, std::chrono::milliseconds duration);
+    /// Returns whether commits were held for this cut until now, by the partition's only leader.
+    bool release_commits(const base::Uuid& cut);
+
     /// Like serving(), but also returns `not_coordinator` if another broker may already lead the
     /// partition, because some requests complete without a write.
     kafka::ErrorCode availability() const;
@@ -62,6 +70,11 @@ class Coordinator final : public coordination::PartitionCoordinator {
         Request request;
         Requests::Reply reply;
     };
+    struct Hold {
+        base::Uuid cut;
+        std::unique_ptr<io::Timer> timer;
+        std::vector<EarlyRequest> commits = {};
+    };
 
     void unload(kafka::ErrorCode reason) override;
     std::unique_ptr<coordination::ReplayBuffer> new_replay_buffer() override;
@@ -77,6 +90,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
     void accept(Request, Requests::Reply);
     /// Accepts all requests that have waited for the load, whether or not it has finished.
     void accept_early();
+    void end_hold();
     /// The error that keeps a request from being passed to Transactions, if any.
     kafka::ErrorCode refusal(const Request&) const;
     void dispatch(RequestId);
@@ -105,6 +119,7 @@ class Coordinator final : public coordination::PartitionCoordinator {
     Requests requests_;
     std::vector<EarlyRequest> early_;  // arrived during the load
     std::unique_ptr<io::Timer> early_timer_;
+    std::optional<Hold> hold_;
     std::deque<Write> unflushed_;
     std::map<WriteId, Written> written_;       // neither committed nor failed yet
     std::optional<base::InstantMs> flush_at_;  // for the records of write_later()

@@ -86,6 +86,41 @@ void Coordinators::list(io::Shard& from, kafka::ListTransactionsRequest request,
         {*this, from, std::move(request), std::move(keep), std::move(reply)});
 }
 
+void Coordinators::select(io::Shard& from, const std::function<bool(Coordinator&)>& predicate,
+                          Reply<std::vector<int32_t>> reply) {
+    struct Selection {
+        int32_t missing;
+        Reply<std::vector<int32_t>> reply;
+        std::vector<int32_t> selected = {};
+    };
+    const int32_t count = partitions();
+    if (count == 0) return reply({});
+    const auto selection = std::make_shared<Selection>(Selection{count, std::move(reply)});
+    for (int32_t index = 0; index < count; ++index) {
+        auto done = reply_on<bool>(from, [selection, index](bool is_selected) {
+            if (is_selected) selection->selected.push_back(index);
+            if (--selection->missing == 0) selection->reply(std::move(selection->selected));
+        });
+        at(index, [predicate, done = std::move(done)](Coordinator* c) mutable {
+            done(c != nullptr && predicate(*c));
+        });
+    }
+}
+
+void Coordinators::hold_commits(io::Shard& from, const base::Uuid& cut,
+                                std::chrono::milliseconds duration,
+                                Reply<std::vector<int32_t>> reply) {
+    select(
+        from, [cut, duration](Coordinator& c) { return c.hold_commits(cut, duration); },
+        std::move(reply));
+}
+
+void Coordinators::release_commits(io::Shard& from, const base::Uuid& cut,
+                                   Reply<std::vector<int32_t>> reply) {
+    select(
+        from, [cut](Coordinator& c) { return c.release_commits(cut); }, std::move(reply));
+}
+
 Coordinators::Stats Coordinators::stats(const io::Shard& here) const {
     Stats all{{}, counts_[here.index()]};
     for (const auto& [index, coordinator] : on(here)) {

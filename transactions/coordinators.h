@@ -1,5 +1,7 @@
 #pragma once
+#include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -55,11 +57,17 @@ class Coordinators : public coordination::Directory<Coordinator> {
     void list(io::Shard& from, kafka::ListTransactionsRequest,
               base::Function<bool(const ListedTransaction&)> keep,
               Reply<coordination::Listing<ListedTransaction>>);
+    /// These reply with the partitions whose Coordinator has returned true.
+    void hold_commits(io::Shard& from, const base::Uuid& cut, std::chrono::milliseconds duration,
+                      Reply<std::vector<int32_t>>);
+    void release_commits(io::Shard& from, const base::Uuid& cut, Reply<std::vector<int32_t>>);
     /// The statistics of the coordinators on one shard. Must be called on that shard.
     Stats stats(const io::Shard& here) const;
 
   private:
     void submit(io::Shard& from, Request, Reply<Response>);
+    void select(io::Shard& from, const std::function<bool(Coordinator&)>& predicate,
+                Reply<std::vector<int32_t>>);
 
     const Config config_;
     Environment& environment_;

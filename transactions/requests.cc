@@ -25,6 +25,15 @@ const std::string& transactional_id_of(const Request& request) {
                       request);
 }
 
+bool is_commit(const Request& request) {
+    const auto* end = std::get_if<EndTransaction>(&request);
+    return end != nullptr && end->commit;
+}
+
+bool Requests::has_commit() const {
+    return std::ranges::any_of(entries_, [](const auto& e) { return is_commit(e.second.request); });
+}
+
 RequestId Requests::add(Request request, Reply reply, base::InstantMs now) {
     auto& item = *entries_.try_emplace(++last_).first;
     item.second.request = std::move(request);

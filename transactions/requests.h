@@ -28,6 +28,7 @@ class Requests {
     explicit Requests(const Config& config) : config_(&config) {}
 
     bool full() const { return entries_.size() >= config_->requests_max; }
+    bool has_commit() const;
     /// Returns the id under which to pass the request to Transactions.
     RequestId add(Request, Reply, base::InstantMs now);
     /// The reference is valid until the request completes.
@@ -70,5 +71,6 @@ class Requests {
 };
 
 const std::string& transactional_id_of(const Request&);
+bool is_commit(const Request&);
 
 }  // namespace transactions

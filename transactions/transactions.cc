@@ -54,6 +54,24 @@ const std::set<Partition>* Transactions::unmarked(const std::string& transaction
     return it == ids_.end() || !it->second.marking ? nullptr : &it->second.marking->left;
 }
 
+bool Transactions::is_committing() const {
+    const auto is_decided = [](const std::optional<TransactionValue>& value) {
+        return value && value->state == State::prepare_commit;
+    };
+    const auto writes_commit = [&](const auto& write) {
+        const auto it = ids_.find(write.second);
+        return it != ids_.end() && it->second.pending && is_decided(it->second.pending->next);
+    };
+    const auto marks_commit = [&](const auto& marking) {
+        return is_decided(ids_.at(marking.second).value);
+    };
+    const auto is_end = [](const auto& request) {
+        return std::holds_alternative<EndTransaction>(request.first);
+    };
+    return std::ranges::any_of(writes_, writes_commit) ||
+           std::ranges::any_of(markings_, marks_commit) || std::ranges::any_of(waiting_, is_end);
+}
+
 DecisionContext Transactions::context(Now now) const {
     return {.now = now.wall,
             .transaction_version = config_->transaction_version,

@@ -112,6 +112,8 @@ class Transactions {
     const TransactionValue* find(const std::string& transactional_id) const;
     /// The partitions that still lack the transaction's marker; null if no markers are in flight.
     const std::set<Partition>* unmarked(const std::string& transactional_id) const;
+    /// Whether a commit is being decided, or lacks one of its markers.
+    bool is_committing() const;
     size_t size() const { return ids_.size(); }
     Stats stats(Now) const;
 

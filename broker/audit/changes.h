@@ -8,6 +8,7 @@
 #include "kafka/api.h"
 #include "kafka/messages/alter_replica_log_dirs.h"
 #include "kafka/messages/alter_share_group_offsets.h"
+#include "kafka/messages/backups.h"
 #include "kafka/messages/delete_groups.h"
 #include "kafka/messages/delete_records.h"
 #include "kafka/messages/delete_share_group_offsets.h"
@@ -46,6 +47,7 @@
 #define MOLDAU_AUDITED_AT_BROKER(X) \
     X(AlterReplicaLogDirs)          \
     X(AlterShareGroupOffsets)       \
+    X(CreateBackup)                 \
     X(DeleteGroups)                 \
     X(DeleteRecords)                \
     X(DeleteShareGroupOffsets)      \

@@ -132,6 +132,14 @@ void describe(const kafka::AlterUserScramCredentialsRequest& request,
 
 /// Also adds the topics that changed, so that a topic's history includes its cut-over. A rejected
 /// request shows only the address, as a misspelled option may hold a secret.
+void describe(const kafka::CreateBackupRequest& request,
+              const kafka::CreateBackupResponse& response, const ChangeSink& sink) {
+    sink.add({"cluster",
+              std::string(rights::kClusterName),
+              {{"full", request.full ? "true" : "false"}},
+              response.error_code});
+}
+
 void describe(const kafka::AlterLinkRequest& request, const kafka::AlterLinkResponse& response,
               const ChangeSink& sink) {
     const std::string action = link_action(request.action);

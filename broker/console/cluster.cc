@@ -216,7 +216,7 @@ base::Result<NodeProblems> read_node_problems(
 }
 
 Json problems(const Image& image, const Totals& totals, const ControllerContact& contact,
-              const base::Result<NodeProblems>& nodes) {
+              const base::Result<NodeProblems>& nodes, const kafka::BackupStatus& backups) {
     Problems out;
     add_staleness(contact, out);
     Ids fenced;
@@ -259,6 +259,8 @@ Json problems(const Image& image, const Totals& totals, const ControllerContact&
                                     : "Nothing is refused, but one more failure may change that."),
             "partitions?state=under-replicated");
     add_node_problems(nodes, out);
+    if (!backups.problem.empty())
+        out.warn(capitalize(backups.problem) + ".", kafka::BackupStatus::advice, "");
     if (totals.moving > 0)
         out.note(partition_phrase(totals.moving, "moves", "move") + " to other brokers.",
                  "To see how far: moldau partition status --watch", "");
@@ -308,7 +310,8 @@ void request_node_problems(const Session& session,
 }
 
 http::Response overview(const Image& image, const config::Configs& static_configs,
-                        const ControllerContact& contact, const base::Result<NodeProblems>& nodes) {
+                        const ControllerContact& contact, const base::Result<NodeProblems>& nodes,
+                        const kafka::BackupStatus& backups) {
     auto totals = compute_totals(image, static_configs);
     auto rows = Json::array();
     for (const auto& [id, broker] : image.brokers())
@@ -319,7 +322,8 @@ http::Response overview(const Image& image, const config::Configs& static_config
          {"stale", contact.stale()},
          {"topics", image.topics().size()},
          {"partitions", totals.partitions},
-         {"problems", problems(image, totals, contact, nodes)},
+         {"backup_age", backups.age.empty() ? Json() : Json(backups.age)},
+         {"problems", problems(image, totals, contact, nodes, backups)},
          {"brokers", std::move(rows)}});
 }
 

@@ -7,6 +7,7 @@
 #include "base/status.h"
 #include "broker/console/json.h"
 #include "broker/console/session.h"
+#include "kafka/backup_status.h"
 #include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/degradation.h"
 #include "metadata/image.h"
@@ -37,6 +38,7 @@ void request_node_problems(const Session&, base::Function<void(base::Result<Node
 /// Lists the brokers with their load, and the cluster's problems with advice on each.
 /// `nodes` has the problems that only the active controller knows.
 http::Response overview(const metadata::Image&, const config::Configs& static_configs,
-                        const ControllerContact&, const base::Result<NodeProblems>& nodes);
+                        const ControllerContact&, const base::Result<NodeProblems>& nodes,
+                        const kafka::BackupStatus& = {});
 
 }  // namespace broker::console

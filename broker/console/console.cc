@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/backup_service.h"
 #include "broker/console/acls.h"
 #include "broker/console/balance.h"
 #include "broker/console/configs.h"
@@ -161,6 +162,7 @@ Console::Console(const Services& services, const std::vector<std::unique_ptr<Loc
       monitor_shards_(monitor_shards),
       kafka_(std::make_shared<KafkaClient*>(&kafka)),
       schema_registry_(std::make_shared<SchemaRegistry*>(services.schema_registry)),
+      backups_(services.backups),
       timeline_(io::wall_clock()),
       charts_(settings_.id) {
     if (settings_.authorizer) authorizer_.emplace(*settings_.authorizer, nullptr);
@@ -172,6 +174,7 @@ Console::Console(const Services& services, const std::vector<std::unique_ptr<Loc
 void Console::detach() {
     *kafka_ = nullptr;
     *schema_registry_ = nullptr;
+    backups_ = nullptr;
     sampler_.reset();
 }
 
@@ -288,7 +291,10 @@ void Console::serve_session(const RequestContext& context, Reply reply) {
 void Console::serve_overview(const RequestContext& context, Reply reply) {
     auto finish = [this,
                    reply = std::move(reply)](const base::Result<NodeProblems>& nodes) mutable {
-        reply(overview(*image_, settings_.static_configs, contact_, nodes));
+        const auto backups = backups_ != nullptr
+                                 ? kafka::backup_status(backups_->describe(), io::wall_clock())
+                                 : kafka::BackupStatus();
+        reply(overview(*image_, settings_.static_configs, contact_, nodes, backups));
     };
     if (contact_.stale()) return finish(NodeProblems{});
     request_node_problems(context.session, std::move(finish));

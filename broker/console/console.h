@@ -81,6 +81,7 @@ class Console final : public ConsoleHandler {
     io::Shards& monitor_shards_;
     const std::shared_ptr<KafkaClient*> kafka_;
     const std::shared_ptr<SchemaRegistry*> schema_registry_;
+    const BackupService* backups_;                  // null once detached
     std::optional<rights::Authorizer> authorizer_;  // unset: every user may see everything
     metadata::ImagePtr image_ = metadata::Image::empty();
     ControllerContact contact_;

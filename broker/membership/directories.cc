@@ -165,7 +165,8 @@ base::Result<Directories::Mark> Directories::read_mark(const std::string& path) 
     return mark;
 }
 
-base::Status Directories::belong_to(const std::string& cluster_id) {
+base::Status Directories::belong_to(const std::string& cluster_id,
+                                    std::optional<base::Uuid> first_id) {
     if (!cluster_id_.empty() && cluster_id_ != cluster_id) {
         const auto bare =
             std::ranges::find(directories_, false, [](const Directory& d) { return d.mark.there; });
@@ -179,6 +180,7 @@ base::Status Directories::belong_to(const std::string& cluster_id) {
         if (mark.there && !mark.id.is_zero()) continue;
         mark = {true, cluster_id, std::to_string(id_.value),
                 base::Uuid::from_random(random(), random())};
+        if (first_id && directory.path == log_dirs_.front()) mark.id = *first_id;
         RETURN_IF_ERROR(write_mark(directory));
     }
     return base::ok();

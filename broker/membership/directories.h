@@ -1,6 +1,7 @@
 #pragma once
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,7 +37,8 @@ class Directories {
     const std::string& cluster_id() const { return cluster_id_; }
     /// Marks those that have no mark yet, and names those that have no id. kFailedPrecondition if
     /// they are another cluster's.
-    base::Status belong_to(const std::string& cluster_id);
+    /// `first_id`: for the first log directory, instead of a random one.
+    base::Status belong_to(const std::string& cluster_id, std::optional<base::Uuid> first_id = {});
     /// What tells a log directory from another in its place, as on a new disk (KIP-858); in the
     /// order of the settings. They have one once they belong to a cluster.
     std::vector<base::Uuid> log_dir_ids() const;

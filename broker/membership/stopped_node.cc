@@ -22,7 +22,8 @@ base::Status no_metadata_in(const std::string& directory) {
         directory + " holds no metadata\nRun this command on a node whose disk has survived.");
 }
 
-/// Opening the store creates files, which the node could not read if they were root's.
+}  // namespace
+
 base::Status check_store_owner(const std::string& path) {
     struct stat info {};
     if (::geteuid() != 0 || ::stat(path.c_str(), &info) != 0 || info.st_uid == 0) return base::ok();
@@ -30,7 +31,18 @@ base::Status check_store_owner(const std::string& path) {
                               "\nRun this command as that user, not as root.");
 }
 
-}  // namespace
+base::Result<JoinReplies> probe_peers(const Settings& settings, const raft::Member& self,
+                                      const raft::Configuration& logged) {
+    ASSIGN_OR_RETURN(const auto access, Access::open(settings));
+    ASSIGN_OR_RETURN(const auto security, node_security(settings, *access));
+    const auto shards = io::Shards::start(1, 1);
+    controller::rpc::Client client(shards->at(0), {.security = security});
+    auto replies = query_peers(client, shards->at(0), known_peers(settings, logged),
+                               probe_request(self, settings));
+    client.stop();
+    shards->stop();
+    return replies;
+}
 
 base::Result<std::unique_ptr<StoppedNode>> StoppedNode::open(const Settings& settings) {
     RETURN_IF_ERROR(check_settings(settings));
@@ -67,15 +79,8 @@ base::Result<RecoveryPlan> StoppedNode::plan() const {
         return base::precondition(
             "this configuration has no controller.quorum.voters\nUse the options and the "
             "environment that 'moldau serve' has on this node, including every --set.");
-    ASSIGN_OR_RETURN(const auto access, Access::open(settings_));
-    ASSIGN_OR_RETURN(const auto security, node_security(settings_, *access));
-    const auto shards = io::Shards::start(1, 1);
-    controller::rpc::Client client(shards->at(0), {.security = security});
-    const auto replies =
-        query_peers(client, shards->at(0), known_peers(settings_, survivor_.end.configuration),
-                    probe_request(survivor_.self, settings_));
-    client.stop();
-    shards->stop();
+    ASSIGN_OR_RETURN(const auto replies,
+                     probe_peers(settings_, survivor_.self, survivor_.end.configuration));
     RecoveryPlan out = plan_recovery(survivor_, replies);
     if (!settings_.cluster.controller)
         out.refusal.Update(base::precondition(

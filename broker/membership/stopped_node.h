@@ -9,6 +9,13 @@
 
 namespace broker {
 
+/// Fails for root if another user owns the path, as the node could not read the new files.
+base::Status check_store_owner(const std::string& path);
+
+/// Queries the other nodes from a process that is no node. Blocks.
+base::Result<JoinReplies> probe_peers(const Settings&, const raft::Member& self,
+                                      const raft::Configuration& logged);
+
 /// The metadata log of a node that is not running, for a forced recovery. Holds the locks of the
 /// node's directories. All methods block.
 class StoppedNode {

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "broker/backup_service.h"
 #include "broker/services.h"
 #include "controller/service/service.h"
 #include "groups/coordinators.h"
 #include "io/process.h"
 #include "io/shard.h"
+#include "kafka/backup_status.h"
 #include "replication/partitions.h"
 #include "share/leader/leaders.h"
 #include "transactions/coordinators.h"
@@ -71,6 +73,12 @@ void add_groups(ShardFigures& to, const groups::Groups& groups) {
     to.left_out += groups.size() - groups_added + durable.size() - positions;
 }
 
+void add_backups(BucketFigures& to, const BackupService& service) {
+    const kafka::DescribeBackupsResponse backups = service.describe();
+    to.backup_interval_ms = backups.interval_ms;
+    if (const auto* last = kafka::last_good_backup(backups)) to.last_backup_ms = last->time_ms;
+}
+
 }  // namespace
 
 ShardFiguresPtr look_at(const Services& services, const Local& local) {
@@ -78,6 +86,8 @@ ShardFiguresPtr look_at(const Services& services, const Local& local) {
     auto& out = *figures;
     out.counters = local.counters;
     if (local.bucket_figures) out.bucket = local.bucket_figures();
+    if (services.backups != nullptr && local.shard.index() == 0)
+        add_backups(out.bucket, *services.backups);
     const auto& partitions = services.partitions;
     for (size_t dir = 0; dir < partitions.log_dirs().size(); ++dir)
         out.syncs_us.add(partitions.sync_times(dir, local.shard));

@@ -1,4 +1,4 @@
-// The bucket and tiered storage.
+// The bucket, tiered storage and backups.
 #include <algorithm>
 
 #include "broker/metrics/table.h"
@@ -19,6 +19,13 @@ void add_bucket_total(const Scrape& s, Samples& to) {
     to.add(bucket_total<figure>(s));
 }
 
+template <auto figure>
+void add_backup_seconds(const Scrape& s, Samples& to) {
+    int64_t ms = 0;
+    for (const auto& shard : s.shards) ms = std::max(ms, shard->bucket.*figure);
+    to.add(static_cast<double>(ms) / 1000);
+}
+
 void add_bucket_unusable(const Scrape& s, Samples& to) {
     to.add(
         std::ranges::any_of(s.shards, [](const auto& shard) { return shard->bucket.is_unusable; }));
@@ -34,7 +41,7 @@ void add_failing_tiers(const Scrape& s, Samples& to) {
 Section of_bucket() {
     using Of = BucketFigures;
     return {
-        "Tiered storage",
+        "Tiered storage and backups",
         {
             {"moldau_bucket_unusable",
              Kind::gauge,
@@ -82,6 +89,19 @@ Section of_bucket() {
              {},
              "Memory that downloads use, of bucket.cache.bytes.",
              add_bucket_total<&Of::cached_bytes>},
+            {"moldau_backup_last_timestamp_seconds",
+             Kind::gauge,
+             "seconds",
+             {},
+             "The moment that the last good backup restores to, as a Unix time; 0 if this broker "
+             "knows of none.",
+             add_backup_seconds<&Of::last_backup_ms>},
+            {"moldau_backup_interval_seconds",
+             Kind::gauge,
+             "seconds",
+             {},
+             "backup.interval.ms; 0 if there is no schedule.",
+             add_backup_seconds<&Of::backup_interval_ms>},
         }};
 }
 

@@ -99,7 +99,10 @@
     X(alter_link, changes, AlterLink)                                       \
     X(describe_links, reads, DescribeLinks)                                 \
     X(alter_deleted_topic, changes, AlterDeletedTopic)                      \
-    X(describe_deleted_topics, reads, DescribeDeletedTopics)
+    X(describe_deleted_topics, reads, DescribeDeletedTopics)                \
+    X(create_backup, changes, CreateBackup)                                 \
+    X(describe_backups, reads, DescribeBackups)                             \
+    X(cut_backup, changes, CutBackup)
 
 #define MOLDAU_SERVE(key, name) \
     serve_request<kafka::name##Request, kafka::name##Response, &handlers::key>

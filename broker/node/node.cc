@@ -7,6 +7,7 @@
 
 #include "absl/synchronization/mutex.h"
 #include "broker/audit/topic.h"
+#include "broker/backup/restore_marker.h"
 #include "broker/membership/clean_stop.h"
 #include "broker/membership/node_security.h"
 #include "broker/network/client_ports.h"
@@ -67,6 +68,7 @@ base::Status Node::Parts::open(io::Watchdog* watchdog) {
     ASSIGN_OR_RETURN(security, node_security(settings, *access));
     ASSIGN_OR_RETURN(auto bucket, BucketSetup::open(settings));
     ASSIGN_OR_RETURN(directories, Directories::open(*disk, settings, stopping));
+    RETURN_IF_ERROR(check_no_unfinished_restore(*disk, settings));
     // Who had them before has freed its port, too. What comes now may take long.
     ASSIGN_OR_RETURN(monitor, Monitor::start(settings, *access));
     ASSIGN_OR_RETURN(store, open_store(Directories::store_path(settings)));
@@ -226,6 +228,7 @@ base::Status Node::Parts::open_broker(BucketSetup bucket) {
     open_produce_forwarding();
     open_share_leaders();
     cluster_links = std::make_unique<linking::Links>(*services, locals);
+    RETURN_IF_ERROR(open_backups());
     monitor->watch(*services, locals);
     connections = std::make_unique<Connections>(*services, locals);
     lost_leaders = std::make_unique<LostLeaders>(
@@ -271,6 +274,12 @@ void Node::Parts::open_registry() {
     services->schema_registry = registry.get();
     schema_validator = std::make_unique<SchemaValidator>(shards->count(), *registry);
     services->schema_validator = schema_validator.get();
+}
+
+base::Status Node::Parts::open_backups() {
+    ASSIGN_OR_RETURN(backups, Backups::open(*services, *locals.front()));
+    services->backups = backups.get();
+    return base::ok();
 }
 
 void Node::Parts::open_request_worker() {

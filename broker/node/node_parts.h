@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "broker/access/access.h"
+#include "broker/backup/backups.h"
 #include "broker/handlers/producer_ids.h"
 #include "broker/link/links.h"
 #include "broker/membership/cluster_member.h"
@@ -141,6 +142,7 @@ class Node::Parts {
     std::unique_ptr<FairWorker> request_worker;
     std::unique_ptr<schemas::Listener> registry_listener;  // null: none is configured
     std::unique_ptr<linking::Links> cluster_links;
+    std::unique_ptr<Backups> backups;
     std::unique_ptr<Connections> connections;
     std::unique_ptr<KafkaClient> console_client;
     std::unique_ptr<LostLeaders> lost_leaders;
@@ -157,6 +159,7 @@ class Node::Parts {
     void open_coordinators();
     void open_share_leaders();
     void open_registry();
+    base::Status open_backups();
     void open_request_worker();
     void open_produce_forwarding();
     void stop_registry();

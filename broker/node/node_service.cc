@@ -176,6 +176,7 @@ base::Status Node::Parts::join() {
     if (Local& first = *locals.front(); first.audit)
         audit_writer = std::make_unique<rpc::AuditWriter>(*services, first);
     registry->start();
+    backups->start();
     rpc_service->open(*services, locals, *forwarder, *connections);
     member->set_serving(true);
     console_client = std::make_unique<KafkaClient>(*services, *locals.front());
@@ -241,6 +242,7 @@ base::Status Node::Parts::stop_broker() {
         connections->send_away();
     listeners.clear();
     cluster_links->stop();
+    backups->stop();
     schema_validator->stop(*shards);
     request_worker->stop();
     request_thread->stop();

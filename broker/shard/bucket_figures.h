@@ -14,6 +14,9 @@ struct BucketFigures {
     uint64_t lag_bytes = 0;
     uint64_t write_failing_partitions = 0;
     uint64_t read_failing_partitions = 0;
+    // Only on the first shard.
+    int64_t backup_interval_ms = 0;
+    int64_t last_backup_ms = 0;  // 0: none is known
 };
 
 }  // namespace broker

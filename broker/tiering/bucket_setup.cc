@@ -90,18 +90,21 @@ base::Result<tiering::KeyRing> read_key_ring(const std::string& path) {
 
 base::Result<BucketSetup> BucketSetup::open(const Settings& settings) {
     const config::ConfigView configs(settings.static_configs);
+    if (settings.cluster.broker && !configs.broker_string(config::bucket_url).empty())
+        return connect(settings.static_configs);
+    if (settings.cluster.broker && configs.broker_bool(config::remote_storage_system_enable))
+        return base::invalid(
+            "remote.log.storage.system.enable=true needs bucket.url: s3://BUCKET/PREFIX, or the "
+            "path of a folder that all brokers share");
+    BucketSetup none;
+    none.store = std::make_unique<NoStore>();
+    return none;
+}
+
+base::Result<BucketSetup> BucketSetup::connect(const config::Configs& options) {
+    const config::ConfigView configs(options);
     BucketSetup out;
-    out.is_configured =
-        settings.cluster.broker && !configs.broker_string(config::bucket_url).empty();
-    if (!out.is_configured) {
-        if (settings.cluster.broker && configs.broker_bool(config::remote_storage_system_enable))
-            return base::invalid(
-                "remote.log.storage.system.enable=true needs bucket.url: s3://BUCKET/PREFIX, or "
-                "the "
-                "path of a folder that all brokers share");
-        out.store = std::make_unique<NoStore>();
-        return out;
-    }
+    out.is_configured = true;
     ASSIGN_OR_RETURN(out.keys, read_key_ring(configs.broker_string(config::bucket_key_file)));
     out.threads = io::Shards::start(1, kBucketThreads);
     ASSIGN_OR_RETURN(out.store, open_object_store(configs, *out.threads));

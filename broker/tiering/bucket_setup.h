@@ -19,6 +19,8 @@ struct BucketSetup {
     /// Reads the files that the options name, but does not contact the store. kInvalidArgument
     /// names the option.
     static base::Result<BucketSetup> open(const Settings&);
+    /// The same for the bucket.url of these options, whatever the node's roles are.
+    static base::Result<BucketSetup> connect(const config::Configs&);
 };
 
 }  // namespace broker

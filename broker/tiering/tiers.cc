@@ -31,13 +31,6 @@ bool has_tiered_topics(const metadata::Image& image) {
     return false;
 }
 
-/// One broker is enough, and two at once do no harm.
-bool removes_topics(const metadata::Image& image, base::BrokerId self) {
-    for (const auto& [id, broker] : image.brokers())
-        if (image.active(id)) return id == self;
-    return false;
-}
-
 }  // namespace
 
 class Tiers::OfShard final : public tiering::Committer {
@@ -146,7 +139,8 @@ void Tiers::claim(std::optional<int64_t> new_id, io::Shard& shard,
 
 void Tiers::check_bucket() {
     std::optional<int64_t> new_id;
-    if (!metadata::bucket_in_use(*first_.image))
+    // A folder that has had the claim and lacks it now is not mounted.
+    if (!has_seen_claim_ && !metadata::bucket_in_use(*first_.image))
         new_id = static_cast<int64_t>(context(0).random() >> 1U);
     claim(new_id, first_.shard,
           [this](base::Result<int64_t> id) { bucket_checked(std::move(id)); });
@@ -154,6 +148,7 @@ void Tiers::check_bucket() {
 
 void Tiers::bucket_checked(base::Result<int64_t> id) {
     if (stopped_) return;
+    has_seen_claim_ = has_seen_claim_ || id.ok();
     const metadata::Image& image = *first_.image;
     if (const auto in_use = metadata::bucket_in_use(image); id.ok() && in_use && *in_use != *id)
         id = base::precondition(fmt::format(
@@ -173,7 +168,7 @@ void Tiers::bucket_checked(base::Result<int64_t> id) {
     std::erase_if(emptied_at_,
                   [&](const auto& one) { return !image.tier_removals().contains(one.first); });
     std::vector<base::TopicId> due;
-    if (id.ok() && removes_topics(image, self_))
+    if (id.ok() && metadata::bucket_keeper(image) == self_)
         for (const auto& removal : image.tier_removals()) {
             const auto emptied = emptied_at_.find(removal.key);
             if (emptied == emptied_at_.end() ||

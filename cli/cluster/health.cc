@@ -309,6 +309,7 @@ std::string Health::line(bool colour) const {
     if (!cordoned.empty()) out += "  cordoned " + joined(cordoned);
     if (!leaving.empty()) out += "  leaving " + joined(leaving);
     if (!left.empty()) out += "  left " + joined(left);
+    if (!backups.age.empty()) out += "  last backup " + backups.age + " ago";
     return out;
 }
 
@@ -355,6 +356,8 @@ nlohmann::ordered_json Health::json() const {
             {"offline_replicas", replicas},
             {"certificate_warnings", certificate_warnings},
             {"config_warnings", config_warnings},
+            {"last_backup_ms", last_backup_ms ? Json(*last_backup_ms) : Json()},
+            {"backup_warning", backups.problem.empty() ? Json() : Json(backups.problem)},
             {"problems", problems()},
             {"what_to_do", what_to_do()},
             {"notes", notes()}};

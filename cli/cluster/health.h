@@ -9,6 +9,7 @@
 #include "cli/cluster/balance.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/survey.h"
+#include "kafka/backup_status.h"
 #include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/degradation.h"
 #include "kafka/messages/metadata.h"
@@ -44,6 +45,8 @@ struct Health {
     std::vector<std::string> config_warnings, clock_problems;  // in the controller's words
     std::vector<kafka::Degradation> degradations;
     std::vector<kafka::BlockedQueue> blocked_queues;
+    kafka::BackupStatus backups;
+    std::optional<base::TimestampMs> last_backup_ms;
     std::string unread;  // why it could not be asked for topics; empty: it was
     size_t topics = 0;
     size_t partitions = 0;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
+#include "cli/cluster/backups.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/health.h"
 #include "cli/cluster/overview.h"
@@ -25,8 +26,12 @@ struct ClusterStatus {
         const Survey survey =
             cli::survey(named, access, common.timeout() * 2 / 5);  // twice, at most
         BalanceStatus balance;
-        auto overview = read_overview(survey, access, deadline, balance);
-        const Health health = assess(survey, std::move(overview), balance);
+        kafka::DescribeBackupsResponse backups;
+        auto overview = read_overview(survey, access, deadline, balance, backups);
+        Health health = assess(survey, std::move(overview), balance);
+        health.backups = kafka::backup_status(backups, io::wall_clock());
+        if (const auto* last = kafka::last_good_backup(backups))
+            health.last_backup_ms = last->time_ms;
         if (common.format == Format::json) print_json(health.json());
         else std::printf("%s\n", health.line(has_colour(STDOUT_FILENO)).c_str());
         std::fflush(stdout);  // the verdict stays first where both streams go into one pipe
@@ -36,6 +41,9 @@ struct ClusterStatus {
             std::fprintf(stderr, "warning: %s\n", warning.c_str());
         for (const std::string& warning : health.config_warnings)
             std::fprintf(stderr, "warning: %s\n", warning.c_str());
+        if (!health.backups.problem.empty())
+            std::fprintf(stderr, "warning: %s. %s\n", health.backups.problem.c_str(),
+                         kafka::BackupStatus::advice);
         return outcome(health);
     }
 
@@ -61,12 +69,14 @@ struct ClusterStatus {
 
     /// From the broker that knows most.
     static base::Result<ClusterOverview> read_overview(const Survey& survey, const Access& access,
-                                                       Deadline deadline, BalanceStatus& balance) {
+                                                       Deadline deadline, BalanceStatus& balance,
+                                                       kafka::DescribeBackupsResponse& backups) {
         const Witness* best = survey.best();
         if (best == nullptr) return base::unavailable("no broker answers");
         ASSIGN_OR_RETURN(KafkaClient client,
                          KafkaClient::connect(best->address.text(), access, deadline));
         if (best->quorum) balance = balance_status_or_empty(client, kafka::BalanceQuery::plan);
+        backups = describe_backups(client, false).value_or(backups);
         ClusterOverview overview;
         if (best->quorum || !best->quorum_known) {
             ASSIGN_OR_RETURN(overview,

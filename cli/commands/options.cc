@@ -2,6 +2,7 @@
 
 #include <cstdint>
 
+#include "cli/backups/backup_choice.h"
 #include "cli/node/configuration.h"
 #include "cli/partitions/carry_out.h"
 
@@ -14,6 +15,12 @@ void add_configuration_options(CLI::App& command, Configuration& to) {
                                  "KEY=VALUE over file and environment, any number of times"));
     command.add_option("--set-from", to.set_from,
                        "A properties file whose lines count as --set, after those: for secrets");
+}
+
+void add_bucket_options(CLI::App& command, BackupChoice& to) {
+    command.add_option("--from", to.url,
+                       "The bucket.url of the cluster that has taken the backups");
+    add_configuration_options(command, to.configuration);
 }
 
 void add_pace_options(CLI::App& command, Pace& to) {

@@ -8,10 +8,13 @@
 namespace cli {
 
 struct Configuration;
+struct BackupChoice;
 struct Pace;
 
 /// --config and --set.
 void add_configuration_options(CLI::App& command, Configuration& to);
+/// --from, and the options of the configuration.
+void add_bucket_options(CLI::App& command, BackupChoice& to);
 /// --throttle, --wait and --within.
 void add_pace_options(CLI::App& command, Pace& to);
 

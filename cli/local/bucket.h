@@ -4,7 +4,8 @@
 
 #include "base/status.h"
 
-/// The bucket of a local cluster is the folder `bucket` in its directory.
+/// The bucket of a local cluster is the folder `bucket` in its directory, and `bucket.key` there is
+/// its key.
 namespace cli::local {
 
 base::Status create_bucket(const std::string& cluster_path);

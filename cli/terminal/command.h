@@ -68,6 +68,8 @@ void add_group(CLI::App& app, Chosen& chosen);
 void add_transaction(CLI::App& app, Chosen& chosen);
 void add_broker(CLI::App& app, Chosen& chosen);
 void add_link(CLI::App& app, Chosen& chosen);
+void add_backup(CLI::App& app, Chosen& chosen);
+void add_restore(CLI::App& app, Chosen& chosen);
 void add_balance(CLI::App& app, Chosen& chosen);
 void add_cluster(CLI::App& app, Chosen& chosen);
 void add_controller(CLI::App& app, Chosen& chosen);

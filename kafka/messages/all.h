@@ -13,6 +13,7 @@
 #include "kafka/messages/alter_share_group_offsets.h"
 #include "kafka/messages/alter_user_scram_credentials.h"
 #include "kafka/messages/api_versions.h"
+#include "kafka/messages/backups.h"
 #include "kafka/messages/broker_heartbeat.h"
 #include "kafka/messages/broker_registration.h"
 #include "kafka/messages/consumer_group_describe.h"

@@ -1,14 +1,15 @@
-"""The tests of test_tiering.py on real S3 servers. Run by ./dev bucket."""
+"""The tests of test_restore.py and test_tiering.py on real S3 servers. Run by ./dev bucket."""
 
 import contextlib
 
 import pytest
 
-from tests.cluster.bucket import test_tiering, tiered
+from tests.cluster.bucket import test_restore, test_tiering, tiered
 from tests.cluster.bucket.stores import Minio, SeaweedFs
 from tests.harness.waiting import wait_until
 
-globals().update({name: test for name, test in vars(test_tiering).items() if name.startswith("test_")})
+globals().update({name: test for module in (test_restore, test_tiering) for name, test in vars(module).items()
+                  if name.startswith("test_")})
 
 
 @pytest.fixture(params=[Minio, SeaweedFs])

@@ -20,7 +20,13 @@ class Folder:
     def __init__(self, path):
         self.path = path
         path.mkdir()
+        self.bucket_url = str(path)
         self.settings = [f"bucket.url={path}"]
+
+    def another_url(self, name):
+        path = self.path.with_name(name)
+        path.mkdir()
+        return str(path)
 
     def keys(self):
         return [str(pathlib.Path(folder, name).relative_to(self.path))
@@ -55,9 +61,13 @@ class S3Server:
         self.url = f"http://127.0.0.1:{self.port}"
         keys = path.with_name("credentials")
         keys.write_text(f"aws_access_key_id={USER}\naws_secret_access_key={PASSWORD}\n")
-        self.settings = ["bucket.url=s3://tests/a prefix", f"bucket.endpoint={self.url}",
+        self.bucket_url = "s3://tests/a prefix"
+        self.settings = [f"bucket.url={self.bucket_url}", f"bucket.endpoint={self.url}",
                          f"bucket.credentials.file={keys}"]
         self.start()
+
+    def another_url(self, name):
+        return f"s3://tests/{name}"
 
     def command(self):
         raise NotImplementedError

@@ -1,0 +1,180 @@
+#include "backup/partition_copy.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "fmt/core.h"
+#include "kafka/records/batch.h"
+
+namespace backup {
+
+namespace {
+
+constexpr base::InstantMs kMaxFetchWaitMs = 30'000;
+constexpr std::chrono::milliseconds kEmptyFetchDelay{50};
+
+class PartitionCopier {
+  public:
+    PartitionCopier(const CopyContext& context, const metadata::Topic& topic,
+                    const metadata::Partition& row, const Ends& ends, Partition& copy)
+        : context_(context), topic_(topic), row_(row), ends_(ends), copy_(copy) {}
+
+    base::Result<bool> run() {
+        ASSIGN_OR_RETURN(const bool matches, matches_log());
+        if (matches) keep_from(ends_.start);
+        else restart_at(ends_.start);
+        copy_.set_leader_epoch(row_.leader_epoch);
+        if (copy_.end() < ends_.end) drop_small_chunks();
+        next_ = copy_.end();
+        const bool has_new_records = next_ < ends_.end;
+        while (next_ < ends_.end) {
+            const auto batches = fetch(next_);
+            if (absl::IsOutOfRange(batches.status())) RETURN_IF_ERROR(skip_deleted());
+            else if (batches.ok()) RETURN_IF_ERROR(add(*batches));
+            else return batches.status();
+        }
+        RETURN_IF_ERROR(flush());
+        if (has_new_records && !ends_.is_compacted) RETURN_IF_ERROR(check_not_compacted());
+        copy_.set_local_start(std::clamp(ends_.local_start, copy_.start(), copy_.end()));
+        return is_complete_;
+    }
+
+  private:
+    base::Result<base::Bytes> fetch(base::Offset from) const {
+        Cluster& cluster = context_.cluster;
+        for (const auto deadline = cluster.now() + kMaxFetchWaitMs; cluster.now() < deadline;) {
+            auto batches = cluster.fetch(topic_, row_, from);
+            if (!batches.ok() || !batches->empty()) return batches;
+            RETURN_IF_ERROR(cluster.sleep(kEmptyFetchDelay));
+        }
+        return absl::AbortedError(fmt::format("broker {} returns no records of {} at offset {}",
+                                              row_.leader.value, partition_name(topic_, row_.index),
+                                              from));
+    }
+
+    /// Whether the chunks, followed by the log's later records, are a state that the log has had.
+    base::Result<bool> matches_log() const {
+        const auto is_stored = [&](const Chunk& c) {
+            return context_.stored.contains(c.object().name());
+        };
+        if (copy_.chunks().empty() || copy_.start() > ends_.start || copy_.end() <= ends_.start ||
+            copy_.end() > ends_.end || ends_.purged > std::min(copy_.whole_end(), copy_.end()) ||
+            !std::ranges::all_of(copy_.chunks(), is_stored))
+            return false;
+        if (copy_.leader_epoch() == row_.leader_epoch) return true;
+        // An unclean election or a reversed link may have replaced records. Logs that have an
+        // offset in the same epoch are equal up to there.
+        const Chunk& last = *copy_.chunks().rbegin();
+        if (last.end() != copy_.end()) return false;
+        const auto batches = fetch(last.end() - 1);
+        if (absl::IsOutOfRange(batches.status())) return false;
+        RETURN_IF_ERROR(batches.status());
+        base::View rest = *batches;
+        const auto batch = kafka::take_batch(rest);
+        return batch && batch->count() > 0 && batch->next_offset() == last.end() &&
+               batch->leader_epoch() == last.last_epoch();
+    }
+
+    void restart_at(base::Offset start) {
+        copy_.clear_chunks();
+        copy_.set_start(start);
+        copy_.set_end(start);
+        copy_.set_whole_end(ends_.end);
+    }
+
+    void keep_from(base::Offset start) {
+        auto& chunks = *copy_.mutable_chunks();
+        chunks.erase(chunks.begin(),
+                     std::ranges::find_if(chunks, [&](const Chunk& c) { return c.end() > start; }));
+        copy_.set_start(start);
+    }
+
+    /// Otherwise a quiet partition would have a chunk for every backup that was ever taken.
+    void drop_small_chunks() {
+        auto& chunks = *copy_.mutable_chunks();
+        auto first = chunks.end();
+        for (uint64_t bytes = 0; first != chunks.begin(); --first) {
+            const Chunk& previous = *(first - 1);
+            bytes += previous.object().size();
+            if (bytes > context_.limits.chunk_bytes || previous.first() < ends_.purged) break;
+        }
+        if (chunks.end() - first < context_.limits.max_small_chunks) return;
+        copy_.set_end(std::max(first->first(), copy_.start()));
+        chunks.erase(first, chunks.end());
+    }
+
+    base::Status check_not_compacted() const {
+        ASSIGN_OR_RETURN(const Ends now, read_ends(context_.cluster, topic_, row_));
+        return now.is_compacted ? absl::AbortedError(topic_.name + " has become compacted")
+                                : base::ok();
+    }
+
+    base::Status skip_deleted() {
+        ASSIGN_OR_RETURN(const Ends now, read_ends(context_.cluster, topic_, row_));
+        if (now.start <= next_)
+            return absl::AbortedError(partition_name(topic_, row_.index) + " was truncated");
+        is_complete_ = false;
+        next_ = std::min(now.start, ends_.end);
+        buffer_.clear();
+        chunk_.Clear();
+        restart_at(next_);
+        return base::ok();
+    }
+
+    base::Status add(base::View batches) {
+        const base::Offset from = next_;
+        while (const auto batch = kafka::take_batch(batches)) {
+            if (!batch->crc_ok() || batch->next_offset() <= next_) return corrupt();
+            next_ = std::min(batch->next_offset(), ends_.end);
+            if (batch->count() > 0 && batch->base_offset() < ends_.end)
+                RETURN_IF_ERROR(add(*batch));
+            if (next_ == ends_.end) break;
+        }
+        return next_ > from ? base::ok() : corrupt();
+    }
+
+    base::Status add(const kafka::BatchView& batch) {
+        if (batch.next_offset() > ends_.end) return corrupt();
+        if (buffer_.empty()) chunk_.set_first(batch.base_offset());
+        buffer_.insert(buffer_.end(), batch.bytes().begin(), batch.bytes().end());
+        chunk_.set_end(batch.next_offset());
+        chunk_.set_last_epoch(batch.leader_epoch());
+        if (batch.transactional()) chunk_.set_has_transactions(true);
+        return buffer_.size() < context_.limits.chunk_bytes ? base::ok() : flush();
+    }
+
+    base::Status flush() {
+        if (!buffer_.empty()) {
+            ASSIGN_OR_RETURN(*chunk_.mutable_object(), context_.upload(std::exchange(buffer_, {})));
+            *copy_.add_chunks() = std::exchange(chunk_, {});
+        }
+        copy_.set_end(next_);
+        return base::ok();
+    }
+
+    base::Status corrupt() const {
+        return absl::AbortedError(
+            fmt::format("broker {} returns a corrupt batch of {} near offset {}", row_.leader.value,
+                        partition_name(topic_, row_.index), next_));
+    }
+
+    const CopyContext& context_;
+    const metadata::Topic& topic_;
+    const metadata::Partition& row_;
+    const Ends& ends_;
+    Partition& copy_;
+    base::Offset next_ = 0;
+    base::Bytes buffer_;  // the batches of `chunk_`
+    Chunk chunk_;
+    bool is_complete_ = true;
+};
+
+}  // namespace
+
+base::Result<bool> copy_partition(const CopyContext& context, const metadata::Topic& topic,
+                                  const metadata::Partition& row, const Ends& ends,
+                                  Partition& copy) {
+    return PartitionCopier(context, topic, row, ends, copy).run();
+}
+
+}  // namespace backup

@@ -1,0 +1,25 @@
+#pragma once
+#include <cstdint>
+#include <functional>
+
+#include "backup/reader.h"
+#include "base/tier.h"
+#include "tiering/upload.h"
+
+namespace backup {
+
+/// The bucket of a restored cluster.
+struct TierTarget {
+    Objects& objects;
+    int64_t bucket_id = 0;
+    std::function<uint64_t()> random;  // from any thread
+    base::TimestampMs now = 0;
+    tiering::Limits limits = {};
+};
+
+/// Writes the records before a partition's local start as its first tier, which must not be empty.
+/// Blocks.
+base::Result<base::Tier> restore_tier(const PartitionReader&, const base::TopicPartition&,
+                                      const TierTarget&);
+
+}  // namespace backup

@@ -1,0 +1,44 @@
+#pragma once
+#include <memory>
+
+#include "absl/synchronization/notification.h"
+#include "backup/cluster.h"
+#include "broker/network/broker_connections.h"
+#include "broker/services.h"
+
+namespace broker {
+
+/// This broker's cluster, reached through an in-process client on the first shard.
+class HomeCluster final : public backup::Cluster {
+  public:
+    HomeCluster(Services&, Local& first);
+
+    base::Result<metadata::ImagePtr> newest_image() override;
+    base::Result<kafka::CutBackupResponse> call(base::BrokerId, kafka::CutBackupRequest) override;
+    base::Result<base::Bytes> fetch(const metadata::Topic&, const metadata::Partition&,
+                                    base::Offset) override;
+    base::Status sleep(std::chrono::milliseconds) override;
+    base::InstantMs now() override;
+    base::TimestampMs trusted_time() override;
+    uint64_t random() override;
+
+    /// As this broker knows it now.
+    metadata::ImagePtr image() const;
+    /// Has the other active brokers list the backups again, and waits for them.
+    void announce_backup();
+    /// Ends the calls in progress, and fails later ones. Not from a shard.
+    void stop();
+
+  private:
+    /// `extract` turns the response into the result, while its records are valid.
+    template <class T, class Response, class Request, class Extract>
+    base::Result<T> send(base::BrokerId, Request, Extract);
+
+    Services& services_;
+    Local& first_;
+    KafkaClient client_;
+    std::shared_ptr<BrokerConnections> connections_;  // on the first shard; null once stopped
+    absl::Notification stopped_;
+};
+
+}  // namespace broker

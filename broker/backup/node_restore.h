@@ -1,0 +1,19 @@
+#pragma once
+#include "backup/reader.h"
+#include "broker/backup/restore_plan.h"
+
+/// Writes a backup into the directories of a node that does not run. All functions block.
+namespace broker {
+
+/// kAlreadyExists if the node has data, other than that of an unfinished restore.
+base::Status check_blank(const Settings&);
+
+/// kAlreadyExists if the node must join a cluster instead: one that runs at the voters' addresses,
+/// or the one that it has been restored into before.
+base::Status check_first_restore(const Settings&, const RestorePlan&);
+
+/// The node does not start until this has succeeded. It may be repeated after a failure.
+base::Status restore_node(const Settings&, OpenBucket& source, const RestorePlan&,
+                          const backup::OnBytes&);
+
+}  // namespace broker

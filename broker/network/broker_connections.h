@@ -1,0 +1,36 @@
+#pragma once
+#include <chrono>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/network/kafka_client.h"
+#include "kafka_client/call.h"
+
+namespace broker {
+
+/// One caller's connections to the brokers of this cluster, on the KafkaClient's shard. Each
+/// carries one call at a time. Calls complete even after this is destroyed.
+class BrokerConnections : public std::enable_shared_from_this<BrokerConnections> {
+  public:
+    BrokerConnections(KafkaClient& client, KafkaClient::Caller caller, std::string client_id,
+                      std::chrono::milliseconds timeout)
+        : client_(client),
+          caller_(std::move(caller)),
+          client_id_(std::move(client_id)),
+          timeout_(timeout) {}
+
+    /// The records of a response are valid only during the call's `done`.
+    void send(base::BrokerId to, kafka_client::Call);
+
+  private:
+    KafkaClient& client_;
+    const KafkaClient::Caller caller_;
+    const std::string client_id_;
+    const std::chrono::milliseconds timeout_;
+    std::map<base::BrokerId, std::vector<std::shared_ptr<KafkaClient::Connection>>> idle_;
+};
+
+}  // namespace broker

@@ -1,0 +1,59 @@
+"""All disks are destroyed, and a backup brings the cluster back. This holds for every kind of store."""
+
+from tests.cluster.bucket import bank
+from tests.cluster.bucket.site import Site
+from tests.harness.waiting import wait_until
+
+SCHEMA_ID_GAP = 100_000
+
+
+def local_bytes(site, topic):
+    topic_id = site("topic", "describe", topic, "-o", "json").json[0]["id"]
+    return sum(path.stat().st_size for path in site.home(0).glob(f"data/{topic_id}*/*.log"))
+
+
+def test_transfers_balance_after_the_loss_of_all_disks(tmp_path, store):
+    with Site(tmp_path / "site", store) as site:
+        site.configure("log.cleaner.backoff.ms=200\nbackup.interval.ms=1000")
+        site.serve()
+        bank.open_bank(site)
+        site("user", "create", "ann", "--password", "a secret of ann")
+        site("quota", "set", "--user", "ann", "--producer-byte-rate", 12345)
+        users, quotas = site("user", "list", "-o", "json").json, site("quota", "list", "-o", "json").json
+        schema = site.registry().register("transfers-value", 1)
+        with bank.tellers_at_work(site, schema) as tellers:
+            for node in site.ids:
+                bank.wait_for_more(tellers, 40)
+                site.kill(node)
+                bank.wait_for_more(tellers, 10)
+                site.back_up()
+                site.serve(node)
+                site.wait_until_healthy()
+            wait_until(lambda: local_bytes(site, "transfers") < 100_000, "old segments have left the disks")
+            at_least = [teller.committed for teller in tellers]
+            backup = site.back_up()
+            bank.wait_for_more(tellers, 10)
+        later_schema = site.registry().register("later-value", 2)
+        old_cluster = site("cluster", "status", "-o", "json").json["cluster"]
+
+        site.destroy()
+        source = sorted(store.keys())
+        site.offline("backup", "verify", backup["id"])
+        site.restore("--backup", backup["id"])
+        assert site("cluster", "status", "-o", "json").json["cluster"] != old_cluster
+        assert local_bytes(site, "transfers") < 150_000, "of more than 300,000 bytes"
+        counts = bank.audit(site)
+        assert all(low <= count < teller.committed for low, count, teller in zip(at_least, counts, tellers, strict=True))
+        assert site("user", "list", "-o", "json").json == users
+        assert site("quota", "list", "-o", "json").json == quotas
+        assert site.registry().call("GET", "/subjects") == ["transfers-value"]
+        assert site.registry().register("other-value", 3) == later_schema + SCHEMA_ID_GAP
+
+        with bank.tellers_at_work(site, schema) as tellers:
+            wait_until(lambda: all(teller.committed for teller in tellers), "the groups have their positions")
+            bank.wait_for_more(tellers, 20)
+            site.kill(0)
+            bank.wait_for_more(tellers, 20)
+        assert bank.audit(site) == [teller.committed for teller in tellers]
+        site.back_up()
+        assert sorted(store.keys()) == source
