@@ -1,5 +1,9 @@
 moldau_library(backup
-    COLD
-        catalog.cc cut.cc objects.cc parallel.cc partition_copy.cc reader.cc restored_image.cc restored_log.cc
-        restored_tier.cc retention.cc verify.cc writer.cc
+    SOURCES catalog.cc cut.cc objects.cc parallel.cc partition_copy.cc reader.cc retention.cc writer.cc
+    COLD restored_image.cc restored_log.cc restored_tier.cc verify.cc
     DEPS base identity kafka metadata proto_backup records registry_core storage tiering absl::strings)
+
+moldau_test(backup_sim
+    SOURCES sim/backup_sim_test.cc sim/model_cluster.cc
+    DEPS backup sim_tests
+    LABELS sim)

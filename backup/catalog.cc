@@ -120,7 +120,8 @@ base::Result<std::vector<kafka::BackupSummary>> read_summaries(
     std::vector<kafka::BackupSummary> out;
     for (const int64_t id : ids) {
         const auto cached = std::ranges::lower_bound(known, id, {}, &kafka::BackupSummary::id);
-        if (cached != known.end() && cached->id == id && cached->error.empty()) {
+        if (id != ids.back() && cached != known.end() && cached->id == id &&
+            cached->error.empty()) {
             out.push_back(*cached);
             continue;
         }

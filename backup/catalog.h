@@ -40,7 +40,8 @@ const Manifest::Topic* find_topic(const Manifest&, std::string_view name);
 uint64_t stored_bytes(const Partition&, base::Offset from, base::Offset to);
 
 kafka::BackupSummary summary_of(const Manifest&);
-/// All backups, the oldest first. Those without an error in `known` are not read again.
+/// All backups, the oldest first. Those without an error in `known` are not read again, except for
+/// the newest.
 base::Result<std::vector<kafka::BackupSummary>> read_summaries(
     Objects&, const std::vector<kafka::BackupSummary>& known = {});
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/broker_list.h"
+#include "base/bytes.h"
 #include "base/contains.h"
 #include "base/endian.h"
 #include "controller/decisions/recovery.h"

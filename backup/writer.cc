@@ -86,7 +86,7 @@ base::Status Writer::open_draft(bool full) {
     return base::ok();
 }
 
-/// What can't be read of it is copied anew.
+/// Topics whose index can't be read are copied from their start.
 base::Status Writer::load_parent(int64_t id) {
     const auto parent = read_manifest(objects_, id);
     if (!parent.ok()) return is_unreadable(parent.status()) ? base::ok() : parent.status();

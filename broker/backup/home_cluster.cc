@@ -10,6 +10,7 @@
 #include "io/trusted_clock.h"
 #include "kafka/messages/fetch.h"
 #include "kafka/messages/list_partition_reassignments.h"
+#include "replication/partitions.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker {
@@ -114,6 +115,10 @@ base::Result<base::Bytes> HomeCluster::fetch(const metadata::Topic& topic,
     request.topics.push_back({topic.name, topic.id, {partition}});
     auto batches =
         send<base::Bytes, kafka::FetchResponse>(p.leader, std::move(request), &fetched_batches);
+    if (batches.ok()) {
+        const base::InstantMs due = services_.partitions.background().spend(batches->size(), now());
+        RETURN_IF_ERROR(sleep(std::chrono::milliseconds(due - now())));
+    }
     if (!absl::IsAborted(batches.status())) return batches;
     return absl::AbortedError(fmt::format("can't read {} at offset {} from {}",
                                           backup::partition_name(topic, p.index), offset,

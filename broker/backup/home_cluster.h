@@ -8,7 +8,8 @@
 
 namespace broker {
 
-/// This broker's cluster, reached through an in-process client on the first shard.
+/// This broker's cluster, reached through an in-process client on the first shard. Fetches yield to
+/// this broker's produces.
 class HomeCluster final : public backup::Cluster {
   public:
     HomeCluster(Services&, Local& first);

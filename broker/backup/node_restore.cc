@@ -73,9 +73,11 @@ class NodeRestore {
         RETURN_IF_ERROR(backup::for_each_parallel(
             plan_.replicas.size(), kRestoreThreads,
             [this](size_t i) { return write_replica(plan_.replicas[i]); }));
-        // Either write is synced, and so makes the logs' rows durable.
-        RETURN_IF_ERROR(settings_.id == plan_.founder ? write_metadata()
-                                                      : quorum::save_recovery(*store_, {}));
+        // Either ends with a synced write, which makes the logs' rows durable too.
+        RETURN_IF_ERROR(
+            settings_.id == plan_.founder
+                ? write_metadata()
+                : open_metadata_log(*store_, settings_, plan_.target.cluster_id).status());
         store_.reset();
         RETURN_IF_ERROR(
             directories->belong_to(plan_.target.cluster_id, plan_.target.log_dir_id(settings_.id)));

@@ -302,6 +302,9 @@ std::vector<Row> rows() {
         row(describe_links, 0, nothing, {cluster(Op::describe)}),
         row(alter_deleted_topic, 0, nothing, {cluster(Op::alter)}),
         row(describe_deleted_topics, 0, nothing, {cluster(Op::describe)}),
+        row(create_backup, 0, nothing, {cluster(Op::alter)}),
+        row(describe_backups, 0, nothing, {cluster(Op::describe)}),
+        row(cut_backup, 0, nothing, {cluster(Op::cluster_action)}),
 
         row(describe_acls, 3, nothing, {cluster(Op::describe)}),
         row(create_acls, 3, [](auto& r, auto&) { r.creations.resize(1); }, {cluster(Op::alter)}),

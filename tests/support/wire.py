@@ -89,6 +89,9 @@ APIS = {
     "DescribeLinks": (20001, range(0, 1), 0),
     "AlterDeletedTopic": (20002, range(0, 1), 0),
     "DescribeDeletedTopics": (20003, range(0, 1), 0),
+    "CreateBackup": (20004, range(0, 1), 0),
+    "DescribeBackups": (20005, range(0, 1), 0),
+    "CutBackup": (20006, range(0, 1), 0),
 }
 
 

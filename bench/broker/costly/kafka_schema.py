@@ -28,6 +28,9 @@ OWN_APIS = {
     "DescribeLinks": _fields(Name="string"),
     "AlterDeletedTopic": _fields(Action="int8", TopicId="uuid", Name="string", ValidateOnly="bool", TimeoutMs="int32"),
     "DescribeDeletedTopics": _fields(Name="string"),
+    "CreateBackup": _fields(Full="bool"),
+    "DescribeBackups": _fields(Refresh="bool"),
+    "CutBackup": _fields(Id="uuid", Action="int8", DurationMs="int32", Topics="int8"),
 }
 
 

@@ -43,7 +43,7 @@ class Teller(threading.Thread):
 
     def work(self, group):
         producer = Producer({"bootstrap.servers": self.servers, "transactional.id": f"teller-{self.teller}",
-                             "linger.ms": 0})
+                             "linger.ms": 0, "log_level": 0})
         producer.init_transactions(TIMEOUT_SECONDS)
         self.committed = position(group)
         attempts = 0
@@ -66,7 +66,7 @@ class Teller(threading.Thread):
 
 def consumer(servers, teller):
     return Consumer({"bootstrap.servers": servers, "group.id": f"teller-{teller}", "enable.partition.eof": True,
-                     "enable.auto.commit": False})
+                     "enable.auto.commit": False, "log_level": 0})
 
 
 def position(group):

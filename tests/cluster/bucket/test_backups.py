@@ -4,6 +4,7 @@ import shutil
 import time
 
 import pytest
+from confluent_kafka import Producer
 
 from tests.cluster.bucket import bank, tiered
 from tests.cluster.bucket.site import Site
@@ -76,8 +77,11 @@ def test_backups_are_incremental_and_any_can_be_restored(single, store):
 def test_a_restored_topic_has_its_keys_headers_timestamps_and_options(single):
     single("topic", "create", "table", "-p", 2, "-c", "cleanup.policy=compact", "-c",
            "message.timestamp.type=LogAppendTime")
-    single.produce("table", ['{"key": "a", "value": "1", "headers": [{"key": "h", "value": "v"}]}',
-                             '{"key": "b", "value": ""}', '{"key": "a", "value": null}'], "--format", "json")
+    producer = Producer({"bootstrap.servers": single.addresses()})
+    producer.produce("table", key="a", value="1", headers=[("h", b"v"), ("h", None)])
+    producer.produce("table", key="b", value="")
+    producer.produce("table", key="a", value=None)
+    assert producer.flush(TIMEOUT_SECONDS) == 0
     single.back_up()
     single.offline("restore", "topic", "table", "--as", "copy", "-b", single.addresses())
 
@@ -153,8 +157,8 @@ def test_three_brokers_are_restored_into_one(site, store, tmp_path):
     site("topic", "create", "emptied", "-p", 1)
     for topic in ("events", "trimmed", "emptied"):
         site.produce(topic, OLD, "--batch", 10)
-    site("topic", "trim", "trimmed", "--before", 25)
-    site("topic", "trim", "emptied", "--before", 100)
+    site("topic", "trim", "trimmed", "--to", 25, "--yes")
+    site("topic", "trim", "emptied", "--to", "end", "--yes")
     assert site.consume("trimmed", "-g", "readers", "-n", 5) == OLD[25:30]
     site.back_up()
     with Site(tmp_path / "small", store, ids=[7]) as small:

@@ -17,8 +17,8 @@ def test_transfers_balance_after_the_loss_of_all_disks(tmp_path, store):
         site.configure("log.cleaner.backoff.ms=200\nbackup.interval.ms=1000")
         site.serve()
         bank.open_bank(site)
-        site("user", "create", "ann", "--password", "a secret of ann")
-        site("quota", "set", "--user", "ann", "--producer-byte-rate", 12345)
+        site("user", "create", "ann", "--generate")
+        site("quota", "set", "--user", "ann", "producer_byte_rate=12345")
         users, quotas = site("user", "list", "-o", "json").json, site("quota", "list", "-o", "json").json
         schema = site.registry().register("transfers-value", 1)
         with bank.tellers_at_work(site, schema) as tellers:

@@ -28,6 +28,7 @@ PAGES = {
     "lab": [*cluster(), *ORDERS],
     "links": [*cluster(), *SOURCE],
     "tiering": [],
+    "backup": [],
     "runbooks/alerts": cluster(),
     "runbooks/authority": given("moldau certificate make moldau-node --dir old --host moldau-0"),
     "runbooks/compaction": cluster(),
