@@ -44,7 +44,8 @@ base::Result<base::Bytes> schema_id_gaps(const PartitionReader& reader,
 
 base::Status restore_log(const PartitionReader& reader, const metadata::Topic& topic,
                          base::PartitionIndex index, base::TimestampMs time_ms, storage::Log& log) {
-    const base::LeaderEpoch epoch = topic.partition(index)->leader_epoch;
+    // The row's own epoch has no leader, so no log may have it.
+    const base::LeaderEpoch epoch = topic.partition(index)->leader_epoch - 1;
     const base::Offset start = reader.partition().local_start();
     const auto& copied = metadata::copied_partition(topic, index);
     RETURN_IF_ERROR(log.copy().set_epochs(

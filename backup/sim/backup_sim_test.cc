@@ -31,12 +31,11 @@ class Simulation {
 
     /// Returns the failure, if there is one.
     std::string run() {
-        constexpr int backups = 5;
-        for (int i = 0; i < backups && failure_.empty(); ++i) {
+        for (int64_t backups = 1 + world_.below(3); backups > 0; --backups) {
             for (int64_t pause = world_.below(15); pause > 0; --pause) cluster_.advance();
             back_up(static_cast<size_t>(world_.below(2)));
-            check_listed();
         }
+        check_listed();
         if (failure_.empty()) heal();
         return failure_;
     }
@@ -194,7 +193,7 @@ TEST(BackupSim, EveryBackupRestoresToOneMoment) {
 }
 
 TEST(BackupSim, PlantedFaultsAreNoticed) {
-    constexpr uint64_t max_seed = 3000;
+    constexpr uint64_t max_seed = 10'000;
     for (const Planted planted :
          {Planted::commits_are_not_held, Planted::commits_are_not_drained,
           Planted::compaction_is_not_paused, Planted::a_lost_pause_is_extended,

@@ -93,7 +93,7 @@ def test_a_restored_topic_has_its_keys_headers_timestamps_and_options(single):
         return single("topic", "describe", topic, "-o", "json").json[0]["config"]
 
     assert records("copy") == records("table")
-    assert options("copy") == options("table") | {"retention.ms": "-1"}
+    assert options("copy") == options("table") | {"retention.ms": {"from": "topic", "value": "-1"}}
 
 
 def test_damage_is_found_and_never_restored(single, store):
