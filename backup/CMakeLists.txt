@@ -3,6 +3,10 @@ moldau_library(backup
     COLD restored_image.cc restored_log.cc restored_tier.cc verify.cc
     DEPS base identity kafka metadata proto_backup records registry_core storage tiering absl::strings)
 
+moldau_test(backup_test
+    SOURCES format_test.cc
+    DEPS backup)
+
 moldau_test(backup_sim
     SOURCES sim/backup_sim_test.cc sim/model_cluster.cc
     DEPS backup sim_tests

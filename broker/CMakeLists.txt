@@ -101,7 +101,7 @@ target_compile_definitions(moldau_broker PUBLIC MOLDAU_VERSION="${PROJECT_VERSIO
 
 moldau_test(broker_test
     SOURCES
-        settings_test.cc
+        backup/compaction_pauses_test.cc settings_test.cc
         access/jwks_endpoint_test.cc access/keys_test.cc access/passwords_test.cc access/refresh_schedule_test.cc
         handlers/produce_forwarding_test.cc handlers/share_fetch_test.cc
         handlers/delegation_tokens_test.cc handlers/quotas_test.cc handlers/rights_test.cc

@@ -94,6 +94,17 @@ TEST_F(CleaningTest, EachLogThatIsDueIsCompacted) {
     EXPECT_EQ(partitions.cleaning().uncleanable, 0u);
 }
 
+TEST_F(CleaningTest, NoPassBeginsDuringAPause) {
+    append(kId, 7);
+    partitions.pause_cleaning_until(INT64_MAX);
+    clean();
+    pass(milliseconds(20'000));
+    EXPECT_EQ(cleaned(), 0);
+    partitions.pause_cleaning_until(0);
+    pass(milliseconds(20'000));
+    EXPECT_EQ(cleaned(), 6);
+}
+
 TEST_F(CleaningTest, RespectsTheCleanupPolicyAndTheMinLag) {
     append(kId, 7);
     settings.log.cleanup_compact = false;

@@ -119,6 +119,7 @@ PURE = [
     r"replication/replica/\w+",
     r"replication/(dir_plan|unknown_producers)",
     r"broker/audit/(queue|\w*changes|results)",
+    r"broker/backup/compaction_pauses",
     r"broker/(access/refresh_schedule|membership/slow_disk|network/graceful_close|requests/leader_view)",
     r"groups/(any_group|classic/\w+|commits|effects|groups|offsets|parked_offsets|pending_offsets)",
     r"groups/(classic_requests|cluster|consumer/\w+|consumer_records|consumer_requests|journal)",

@@ -40,6 +40,72 @@ TEST_F(TransactionCoordinatorTest, MarkersAreSentOnceTheDecisionIsOnDisk) {
     EXPECT_EQ(state(), "CompleteCommit");
 }
 
+class CommitHoldTest : public TransactionCoordinatorTest {
+  protected:
+    bool hold(base::Uuid cut = {1, 1}) {
+        coordinators->hold_commits(shards.at(0), cut, milliseconds(500),
+                                   [this](auto all) { selected_ = std::move(all); });
+        shards.run_posted();
+        return !selected_.empty();
+    }
+    bool release(base::Uuid cut = {1, 1}) {
+        coordinators->release_commits(shards.at(0), cut,
+                                      [this](auto all) { selected_ = std::move(all); });
+        shards.run_posted();
+        return !selected_.empty();
+    }
+
+  private:
+    std::vector<int32_t> selected_;
+};
+
+TEST_F(CommitHoldTest, ACommitWaitsForTheRelease) {
+    const auto producer = begin();
+    EXPECT_TRUE(hold());
+    const auto ended = end(producer);
+    pass(100);
+    EXPECT_EQ(state(), "Ongoing");
+    EXPECT_TRUE(hold());
+    EXPECT_FALSE(hold({2, 2}));
+    EXPECT_FALSE(release({2, 2}));
+    EXPECT_TRUE(release());
+    EXPECT_EQ(settled(ended).error, ErrorCode::none);
+}
+
+TEST_F(CommitHoldTest, AnAbortDoesNotWait) {
+    const auto producer = begin();
+    EXPECT_TRUE(hold());
+    EXPECT_EQ(settled(end(producer, false)).error, ErrorCode::none);
+    EXPECT_TRUE(hold());
+}
+
+TEST_F(CommitHoldTest, AnEarlierCommitMustHaveItsMarkers) {
+    const auto ended = end(begin());
+    EXPECT_FALSE(hold()) << "its record is not on disk";
+    settled(ended);
+    EXPECT_FALSE(hold());
+    mark();
+    EXPECT_TRUE(hold());
+}
+
+TEST_F(CommitHoldTest, ItEndsByItself) {
+    const auto producer = begin();
+    EXPECT_TRUE(hold());
+    const auto ended = end(producer);
+    pass(600);
+    EXPECT_EQ(settled(ended).error, ErrorCode::none);
+    EXPECT_FALSE(release());
+}
+
+TEST_F(CommitHoldTest, ItEndsWithTheLeadership) {
+    const auto producer = begin();
+    EXPECT_TRUE(hold());
+    const auto ended = end(producer);
+    fail_over(1);
+    EXPECT_EQ(settled(ended).error, ErrorCode::not_coordinator);
+    EXPECT_FALSE(release());
+}
+
 TEST_F(TransactionCoordinatorTest, ARequestForABusyIdCompletesOnceTheIdIsFree) {
     const auto next = settled(end(begin())).producer;
     const auto added = add(next, one_partition);
