@@ -24,7 +24,7 @@ esac
 for module in broker.noisy_neighbor broker.scale broker.schemas clients.client \
     clients.client_failover clients.python_producer controller.controller \
     groups.groups replication.failover replication.link replication.profile_leader replication.small_batches \
-    replication.slow_disk replication.tail security.security storage.compaction; do
+    replication.slow_disk replication.tail security.security storage.bucket storage.compaction; do
     [[ $wanted != "${module#*.}" ]] || exec /usr/bin/python3 -m "bench.$module" "$@"
 done
 if ((!ran)); then
