@@ -172,6 +172,28 @@ def test_three_brokers_are_restored_into_one(site, store, tmp_path):
         assert [record["offset"] for record in small("consume", "emptied", "-e", "-o", "json").json_lines][0] == 100
 
 
+def test_queues_go_on_links_are_paused_and_deleted_topics_are_gone(single, cluster):
+    cluster.start()
+    cluster.produce("copied", OLD)
+    single("link", "create", "upstream", "--source", cluster.address())
+    wait_until(lambda: moldau("consume", "copied", "-e", "-b", single.addresses()).out.splitlines() == OLD, "a copy")
+    single("group", "config", "workers", "--set", "share.auto.offset.reset=earliest")
+    assert single("consume", "events", "--share", "workers", "-n", 100).out.splitlines() == OLD
+    single.produce("events", NEW)
+    single.produce("mistake", NEW)
+    single("topic", "delete", "mistake")
+    single.back_up()
+    cluster.produce("copied", NEW)
+
+    single.destroy()
+    single.restore()
+    assert single("consume", "events", "--share", "workers", "-n", 10).out.splitlines() == NEW
+    assert single("topic", "list", "--deleted", "-o", "json").json == []
+    assert single.consume("copied") == OLD
+    single("link", "resume", "upstream")
+    wait_until(lambda: single.consume("copied") == OLD + NEW, "the link goes on")
+
+
 def test_the_schedule_and_retention_and_their_status(cluster):
     cluster.start("--bucket")
     assert cluster("cluster", "status", "-o", "json").json["last_backup_ms"] is None

@@ -43,7 +43,8 @@ def test_transfers_balance_after_the_loss_of_all_disks(tmp_path, store):
         assert site("cluster", "status", "-o", "json").json["cluster"] != old_cluster
         assert local_bytes(site, "transfers") < 150_000, "of more than 300,000 bytes"
         counts = bank.audit(site)
-        assert all(low <= count < teller.committed for low, count, teller in zip(at_least, counts, tellers, strict=True))
+        for low, count, teller in zip(at_least, counts, tellers, strict=True):
+            assert low <= count < teller.committed
         assert site("user", "list", "-o", "json").json == users
         assert site("quota", "list", "-o", "json").json == quotas
         assert site.registry().call("GET", "/subjects") == ["transfers-value"]
