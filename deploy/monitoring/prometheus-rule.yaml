@@ -292,6 +292,19 @@ spec:
             summary: "{{ $labels.instance }} can't {{ $labels.operation }} the tier of {{ $value }} partitions"
             runbook_url: docs/runbooks/alerts.md#moldautieredpartitionsfail
 
+        # While there is no backup, the time counts from the start of the node that has run longest.
+        - alert: MoldauBackupOverdue
+          expr: |-
+            time() - (max by (namespace, job) (moldau_backup_last_timestamp_seconds > 0)
+              or min by (namespace, job) (process_start_time_seconds))
+            > 2 * max by (namespace, job) (moldau_backup_interval_seconds > 0) + 600
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: "No backup has succeeded for {{ $value | humanizeDuration }}, although backups are scheduled"
+            runbook_url: docs/runbooks/alerts.md#moldaubackupoverdue
+
         - alert: MoldauLinkPartitionsFailed
           expr: sum by (namespace, job, link) (moldau_link_failed_partitions) > 0
           for: 1m

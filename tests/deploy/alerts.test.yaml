@@ -484,6 +484,55 @@ tests:
           - {labels: '{alertname="MoldauBucketUnusable", instance="down"}', value: 1}
           - {labels: '{alertname="MoldauTieredPartitionsFail", instance="down"}', value: 1}
 
+  - name: backups that have stopped, that only one broker knows of, and that are not scheduled
+    interval: 1m
+    input_series:
+      - series: moldau_backup_interval_seconds{job="stopped", instance="0"}
+        values: 300x40
+      - series: moldau_backup_last_timestamp_seconds{job="stopped", instance="0"}
+        values: 0x4 300x35
+      # A restart does not delay the alert.
+      - series: process_start_time_seconds{job="stopped", instance="0"}
+        values: 0x19 1200x20
+      - series: moldau_backup_interval_seconds{job="well", instance="0"}
+        values: 300x40
+      - series: moldau_backup_last_timestamp_seconds{job="well", instance="0"}
+        values: 0+60x40
+      - series: moldau_backup_interval_seconds{job="well", instance="1"}
+        values: 300x40
+      - series: moldau_backup_last_timestamp_seconds{job="well", instance="1"}
+        values: 60x40
+      - series: process_start_time_seconds{job="well", instance="0"}
+        values: 0x40
+      - series: moldau_backup_interval_seconds{job="unscheduled", instance="0"}
+        values: 0x40
+      - series: moldau_backup_last_timestamp_seconds{job="unscheduled", instance="0"}
+        values: 60x40
+      - series: process_start_time_seconds{job="unscheduled", instance="0"}
+        values: 0x40
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 26m}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 27m
+        exp_samples: [{labels: '{alertname="MoldauBackupOverdue", job="stopped"}', value: 1}]
+
+  - name: a new cluster whose first backup never succeeds, and in which a broker restarts
+    interval: 1m
+    input_series:
+      - series: moldau_backup_interval_seconds{job="m", instance="0"}
+        values: _x30 300x30
+      - series: moldau_backup_last_timestamp_seconds{job="m", instance="0"}
+        values: _x30 0x30
+      - series: process_start_time_seconds{job="m", instance="0"}
+        values: _x30 1800x30
+      - series: process_start_time_seconds{job="m", instance="1"}
+        values: _x30 1800x14 2700x15
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 51m}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 52m
+        exp_samples: [{labels: '{alertname="MoldauBackupOverdue", job="m"}', value: 1}]
+
   - name: a link that has stopped and lags, and one that lags for a moment after an election
     interval: 1m
     input_series:
