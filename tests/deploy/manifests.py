@@ -1,8 +1,10 @@
 """What kustomize and helm make of deploy/, and the schemas to check it against."""
 
+import copy
 import functools
 import os
 import pathlib
+import re
 import subprocess
 import zipfile
 
@@ -16,6 +18,9 @@ from tests.support import registries
 HERE = pathlib.Path(__file__).resolve().parent
 DEPLOY = ROOT / "deploy"
 BUILD = ROOT / "build" / "deploy"
+KUBERNETES = "1.35"
+# Of the Prometheus operator and cert-manager, whose schemas Kubernetes does not have.
+FOREIGN = ("ServiceMonitor", "PrometheusRule", "Issuer", "Certificate")
 
 
 def install_tools() -> None:
@@ -85,3 +90,60 @@ def objects(text):
     by_name = {(one["kind"], one["metadata"]["name"]): one for one in found}
     assert len(by_name) == len(found), "two objects have one name"
     return by_name
+
+
+def overlay(folder, *components, base=DEPLOY / "kustomize/base", **more):
+    """A folder with the base, these components, and more fields. kustomize wants relative paths."""
+    up = "../" * len(folder.parts[1:])
+    (folder / "kustomization.yaml").write_text(yaml.safe_dump({
+        "apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization",
+        "namespace": "moldau", "resources": [f"{up}{base}".replace("//", "/")],
+        "components": [f"{up}{one}".replace("//", "/") for one in components], **more}))
+    return folder
+
+
+def validate(folder, texts):
+    """Unknown fields are refused too. The schemas take a second to be read, so all texts are for one call."""
+    paths = []
+    for name, text in texts.items():
+        paths.append(folder / f"{name}.yaml")
+        paths[-1].write_text(yaml.dump_all(
+            [one for one in documents(text) if one["kind"] not in FOREIGN], Dumper=yaml.CSafeDumper))
+    output(python_program("kubernetes-validate"), "--strict", "-k", KUBERNETES, *paths)
+
+
+def comparable(text):
+    """Without what differs on purpose: the chart's own label, and how a change rolls the pods."""
+    def plain(value):
+        if isinstance(value, dict):
+            return {key: plain(one) for key, one in value.items()
+                    if key != "app.kubernetes.io/instance"}
+        if isinstance(value, list):
+            return [plain(one) for one in value]
+        return re.sub(r"^moldau-[bcdfghkmt2456789]{10}$", "moldau", value) if isinstance(value, str) else value
+
+    found = {}
+    for (kind, _), one in objects(text).items():
+        one = plain(copy.deepcopy(one))
+        one["metadata"].pop("namespace", None)
+        if kind == "Namespace":
+            continue
+        if kind == "ConfigMap":
+            one["metadata"]["labels"] = {key: label for key, label
+                                         in one["metadata"].get("labels", {}).items()
+                                         if key != "app.kubernetes.io/name"}
+        if kind == "StatefulSet":
+            template = one["spec"]["template"]
+            template["metadata"].pop("annotations", None)
+            pod = template["spec"]
+            pod["volumes"] = {item["name"]: item for item in pod["volumes"]}
+            for container in pod["containers"] + pod.get("initContainers", []):
+                container["image"] = container["image"].removesuffix(":latest")
+                for unordered in ("env", "ports", "volumeMounts"):
+                    container[unordered] = {item["name"]: item for item in container.get(unordered, [])}
+        if kind == "Service":
+            one["spec"]["ports"].sort(key=str)
+        if kind == "NetworkPolicy":
+            one["spec"]["ingress"][0]["ports"].sort(key=str)
+        found[kind, one["metadata"]["name"]] = one
+    return found

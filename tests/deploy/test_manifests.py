@@ -1,24 +1,19 @@
 """Manifests as they are rendered: Kubernetes takes them, Moldau takes their configuration, and the chart
 gives what kustomize gives."""
 
-import copy
 import re
 
 import pytest
-import yaml
 
-from tests.deploy.manifests import DEPLOY, documents, helm, kustomize, objects, output, python_program, tool
+from tests.deploy.manifests import DEPLOY, comparable, helm, kustomize, objects, output, overlay, tool, validate
 from tests.harness.command import moldau
 from tests.harness.paths import ROOT
 
 OVERLAYS = sorted(path.parent for path in DEPLOY.glob("kustomize/overlays/*/kustomization.yaml"))
 COMPONENTS = sorted(path.parent for path in DEPLOY.glob("kustomize/components/*/kustomization.yaml"))
 SCALING_POLICY = DEPLOY / "kustomize/scaling-policy"
-KUBERNETES = "1.35"
-# Of the Prometheus operator and cert-manager, whose schemas Kubernetes does not have.
-FOREIGN = ("ServiceMonitor", "PrometheusRule", "Issuer", "Certificate")
 # Components that change what another one makes.
-AFTER_TLS = ("cert-manager", "tls-open-nodes", "tls-open-clients")
+COMES_AFTER = {"cert-manager": "tls", "tls-open-nodes": "tls", "tls-open-clients": "tls", "restore": "bucket"}
 
 
 @pytest.fixture(scope="module")
@@ -30,32 +25,12 @@ def all_rendered(tmp_path_factory):
 
 
 def with_what_it_needs(component):
-    return [component.parent / "tls", component] if component.name in AFTER_TLS else [component]
+    return [component.parent / COMES_AFTER[component.name], component] if component.name in COMES_AFTER else [component]
 
 
 @pytest.fixture(params=[path.name for path in (*OVERLAYS, *COMPONENTS)])
 def rendered(request, all_rendered):
     return all_rendered[request.param]
-
-
-def overlay(folder, *components):
-    """A folder with the base and these. kustomize wants relative paths."""
-    up = "../" * len(folder.parts[1:])
-    (folder / "kustomization.yaml").write_text(yaml.safe_dump({
-        "apiVersion": "kustomize.config.k8s.io/v1beta1", "kind": "Kustomization",
-        "namespace": "moldau", "resources": [f"{up}{DEPLOY}/kustomize/base".replace("//", "/")],
-        "components": [f"{up}{one}".replace("//", "/") for one in components]}))
-    return folder
-
-
-def validate(folder, texts):
-    """Unknown fields are refused too. The schemas take a second to be read, so all texts are for one call."""
-    paths = []
-    for name, text in texts.items():
-        paths.append(folder / f"{name}.yaml")
-        paths[-1].write_text(yaml.dump_all(
-            [one for one in documents(text) if one["kind"] not in FOREIGN], Dumper=yaml.CSafeDumper))
-    output(python_program("kubernetes-validate"), "--strict", "-k", KUBERNETES, *paths)
 
 
 def test_kubernetes_knows_every_field(all_rendered, tmp_path):
@@ -143,42 +118,6 @@ SAME = {
     "tls-open-clients": (["tls.secret=moldau-tls", "tls.open=clients", "external.type=NodePort"],
                          ["external-nodeport", "tls", "tls-open-clients"]),
 }
-
-
-def comparable(text):
-    """Without what differs on purpose: the chart's own label, and how a change rolls the pods."""
-    def plain(value):
-        if isinstance(value, dict):
-            return {key: plain(one) for key, one in value.items()
-                    if key != "app.kubernetes.io/instance"}
-        if isinstance(value, list):
-            return [plain(one) for one in value]
-        return re.sub(r"^moldau-[bcdfghkmt2456789]{10}$", "moldau", value) if isinstance(value, str) else value
-
-    found = {}
-    for (kind, _), one in objects(text).items():
-        one = plain(copy.deepcopy(one))
-        one["metadata"].pop("namespace", None)
-        if kind == "Namespace":
-            continue
-        if kind == "ConfigMap":
-            one["metadata"]["labels"] = {key: label for key, label
-                                         in one["metadata"].get("labels", {}).items()
-                                         if key != "app.kubernetes.io/name"}
-        if kind == "StatefulSet":
-            template = one["spec"]["template"]
-            template["metadata"].pop("annotations", None)
-            container = template["spec"]["containers"][0]
-            container["image"] = container["image"].removesuffix(":latest")
-            for place, unordered in ((container, "env"), (container, "ports"), (container, "volumeMounts"),
-                                     (template["spec"], "volumes")):
-                place[unordered] = {item["name"]: item for item in place[unordered]}
-        if kind == "Service":
-            one["spec"]["ports"].sort(key=str)
-        if kind == "NetworkPolicy":
-            one["spec"]["ingress"][0]["ports"].sort(key=str)
-        found[kind, one["metadata"]["name"]] = one
-    return found
 
 
 @pytest.mark.parametrize("name", SAME)
