@@ -61,6 +61,24 @@ tls:
 # The secret whose entry "key" encrypts the credentials of links. If it does not exist, they are stored in plain text.
 linkKeySecret: moldau-link-key
 
+# Tiered storage and backups. docs/runbooks/kubernetes.md describes the secrets.
+bucket:
+  url: ""  # s3://BUCKET/PREFIX, with a prefix for this cluster alone. Empty: no bucket
+  endpoint: ""  # of an S3-compatible server. Empty: Amazon S3
+  region: ""
+  # With the entry "credentials".
+  secret: moldau-bucket
+  # An IAM role that the pods assume with their service account's token, instead of that secret.
+  roleArn: ""
+  # With the entry "key". Empty: objects are not encrypted, and there are no backups.
+  keySecret: moldau-bucket-key
+  backupIntervalMs: 3600000  # 0: no schedule
+
+# Restores a backup into blank pods before their first start.
+restore:
+  from: ""  # the old cluster's bucket.url
+  backup: 0  # its id
+
 # HOST:PORT. All clients are told this one address, and any broker takes what is another's.
 singleEndpoint: ""
 

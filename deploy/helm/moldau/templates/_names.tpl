@@ -92,6 +92,7 @@ MOLDAU_CONTROLLER_LISTENER_SSL_MIGRATION_ENABLE: "true"
 {{- if .Values.rackFromZone }}
 KAFKA_REPLICA_SELECTOR_CLASS: org.apache.kafka.common.replica.RackAwareReplicaSelector
 {{- end }}
+{{- include "moldau.bucketOptions" . }}
 {{- with .Values.singleEndpoint }}
 MOLDAU_SINGLE_ENDPOINT: {{ . }}
 {{- end }}

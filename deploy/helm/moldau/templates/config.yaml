@@ -2,6 +2,7 @@
 {{- range $key, $value := .Values.config }}
 {{- $_ := set $options (include "moldau.variable" $key) (include "moldau.value" (list $key $value)) }}
 {{- end }}
+{{- include "moldau.checkBucket" (list .Values $options) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

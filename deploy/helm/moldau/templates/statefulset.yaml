@@ -1,20 +1,6 @@
 {{- $service := printf "%s-nodes" .Release.Name }}
 {{- $clients := (include "moldau.listeners" . | fromYaml).all }}
-{{- $listeners := list }}
-{{- $addresses := list }}
-{{- range $clients }}
-{{- $listeners = append $listeners (printf "%s://:%d" .protocol (int .port)) }}
-{{- $addresses = append $addresses (printf "%s://{pod}.%s.$(NAMESPACE).svc:%d" .protocol $service (int .port)) }}
-{{- end }}
-{{- $advertised := list "$(CLIENT_ADDRESSES)" }}
-{{- if eq .Values.external.type "NodePort" }}
-{{- $advertised = append $advertised (printf "EXTERNAL://[$(MACHINE)]:{%d+ordinal}" (int .Values.external.firstNodePort)) }}
-{{- else if .Values.external.type }}
-{{- $advertised = append $advertised "EXTERNAL://{pod}.$(DOMAIN):9094" }}
-{{- end }}
-{{- $advertised = append $advertised (printf "CONTROLLER://{pod}.%s:19092" $service) }}
-{{- $http := index .Values.config "http.listener" | default (ternary "https://:9644" "" (ne .Values.tls.secret "")) }}
-{{- $https := hasPrefix "https://" (toString $http) }}
+{{- $https := hasPrefix "https://" (include "moldau.httpListener" .) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -44,6 +30,9 @@ spec:
         {{- end }}
     spec:
       {{- with .Values.pod }}
+      {{- if and .initContainers ($.Values.restore).from }}
+      {{- fail "restore.from can't be combined with pod.initContainers" }}
+      {{- end }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
       {{- with .Values.image.pullSecrets }}
@@ -88,64 +77,29 @@ spec:
                 labelSelector:
                   matchLabels:
                     {{- include "moldau.brokers" . | nindent 20 }}
+      {{- if (.Values.restore).from }}
+      initContainers:
+        - name: restore
+          args:
+            - restore
+            - node
+            - --from=$(RESTORE_FROM)
+            - --backup=$(RESTORE_BACKUP)
+            - --brokers=$(RESTORE_BROKERS)
+            - --if-blank
+            - --yes
+          {{- include "moldau.container" . | nindent 10 }}
+            {{- range list "RESTORE_FROM" "RESTORE_BACKUP" "RESTORE_BROKERS" }}
+            - name: {{ . }}
+              valueFrom:
+                configMapKeyRef:
+                  name: {{ $.Release.Name }}
+                  key: {{ . }}
+            {{- end }}
+      {{- end }}
       containers:
         - name: moldau
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
-          envFrom:
-            - configMapRef:
-                name: {{ .Release.Name }}
-          env:
-            - name: NAMESPACE
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.namespace
-            # Encrypts the credentials of links, if the secret exists.
-            - name: MOLDAU_LINK_SECRET_KEY
-              valueFrom:
-                secretKeyRef:
-                  name: {{ .Values.linkKeySecret | default "moldau-link-key" }}
-                  key: key
-                  optional: true
-            {{- if eq .Values.external.type "NodePort" }}
-            - name: MACHINE
-              valueFrom:
-                fieldRef:
-                  fieldPath: status.hostIP
-            {{- else if .Values.external.type }}
-            - name: DOMAIN
-              value: {{ .Values.external.domain }}
-            {{- end }}
-            {{- if .Values.rackFromZone }}
-            - name: KAFKA_BROKER_RACK
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
-            {{- else if .Values.rackFromMachine }}
-            - name: KAFKA_BROKER_RACK
-              valueFrom:
-                fieldRef:
-                  fieldPath: spec.nodeName
-            {{- end }}
-            - name: CLIENT_LISTENERS
-              value: {{ join "," $listeners }}
-            - name: CLIENT_ADDRESSES
-              value: {{ join "," $addresses }}
-            - name: REGISTRY_SCHEME
-              value: {{ include "moldau.registryScheme" . }}
-            {{- if .Values.schemaRegistry }}
-            - name: MOLDAU_SCHEMA_REGISTRY_LISTENER
-              value: $(REGISTRY_SCHEME)://:8081
-            {{- end }}
-            - name: KAFKA_LISTENERS
-              value: $(CLIENT_LISTENERS),{{ if .Values.external.type }}EXTERNAL://:9094,{{ end }}CONTROLLER://:19092
-            - name: KAFKA_ADVERTISED_LISTENERS
-              value: {{ join "," $advertised }}
-            {{- if $http }}
-            # Not only in the ConfigMap, which old pods read too: it must change together with the probes.
-            - name: MOLDAU_HTTP_LISTENER
-              value: {{ quote $http }}
-            {{- end }}
+          {{- include "moldau.container" . | nindent 10 }}
           ports:
             {{- range $clients }}
             - name: {{ .name }}
@@ -199,27 +153,6 @@ spec:
             preStop:
               exec:
                 command: [moldau, broker, drain, --self, --wait, --timeout, 55s]
-          resources:
-            {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          volumeMounts:
-            - name: data
-              mountPath: /var/lib/moldau
-            - name: tmp
-              mountPath: /tmp
-            {{- if .Values.tls.secret }}
-            # New files are taken over within seconds after Kubernetes has put them here.
-            - name: tls
-              mountPath: /etc/moldau/tls
-              readOnly: true
-            - name: users
-              mountPath: /etc/moldau/users
-              readOnly: true
-            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {}
@@ -232,6 +165,27 @@ spec:
           secret:
             secretName: {{ .Values.tls.users }}
             defaultMode: 0440
+        {{- end }}
+        {{- if (.Values.bucket).url }}
+        - name: bucket
+          {{- if .Values.bucket.roleArn }}
+          projected:
+            defaultMode: 0440
+            sources:
+              - serviceAccountToken:
+                  audience: sts.amazonaws.com
+                  path: token
+          {{- else }}
+          secret:
+            secretName: {{ .Values.bucket.secret }}
+            defaultMode: 0440
+          {{- end }}
+        {{- with .Values.bucket.keySecret }}
+        - name: bucket-key
+          secret:
+            secretName: {{ . }}
+            defaultMode: 0440
+        {{- end }}
         {{- end }}
   # These stay when pods or the StatefulSet go.
   volumeClaimTemplates:
