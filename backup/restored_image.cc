@@ -6,29 +6,20 @@
 #include <utility>
 
 #include "base/broker_list.h"
-#include "base/bytes.h"
 #include "base/contains.h"
-#include "base/endian.h"
 #include "controller/decisions/recovery.h"
 #include "metadata/delta.h"
 #include "metadata/internal_topics.h"
 #include "metadata/link_records.h"
+#include "metadata/restored_ids.h"
 #include "metadata/safeguards.h"
 #include "metadata/snapshot.h"
-#include "security/identity/crypto.h"
 
 namespace backup {
 
 namespace {
 
 using metadata::v1::Record;
-
-base::Uuid uuid_from(const std::string& text) {
-    const std::string digest = identity::digest(identity::Hash::sha256, text);
-    const base::View bytes = base::as_bytes(digest);
-    return base::Uuid::from_random(base::load_be<uint64_t>(bytes.data()),
-                                   base::load_be<uint64_t>(&bytes[sizeof(uint64_t)]));
-}
 
 class ReplicaPlacer {
   public:
@@ -82,7 +73,7 @@ metadata::Safeguards restored_safeguards(const metadata::Image& old, const Targe
     metadata::Safeguards out;
     out.defaults = old.safeguards().defaults;
     for (const base::BrokerId broker : target.brokers)
-        out.former_log_dirs[broker] = {target.log_dir_id(broker)};
+        out.former_log_dirs[broker] = {metadata::restored_log_dir_id(target.cluster_id, broker)};
     return out;
 }
 
@@ -115,12 +106,8 @@ void add_paused_links(const metadata::Image& old, std::vector<Record>& records) 
 Target Target::of(const std::string& identity, std::vector<base::BrokerId> brokers) {
     std::ranges::sort(brokers);
     brokers.erase(std::unique(brokers.begin(), brokers.end()), brokers.end());
-    return {uuid_from(identity + "\n" + base::broker_list(brokers)).to_string(),
+    return {metadata::restored_cluster_id(identity + "\n" + base::broker_list(brokers)),
             std::move(brokers)};
-}
-
-base::Uuid Target::log_dir_id(base::BrokerId broker) const {
-    return uuid_from(cluster_id + "\n" + std::to_string(broker.value));
 }
 
 base::Result<metadata::ImagePtr> restored_image(const metadata::Image& backed_up,

@@ -14,9 +14,6 @@ struct Target {
 
     /// `identity` has everything that the nodes must agree on; it determines the cluster's id.
     static Target of(const std::string& identity, std::vector<base::BrokerId> brokers);
-    /// The id of a restored broker's first log directory. A broker with another one was not
-    /// restored, so its empty logs win no election.
-    base::Uuid log_dir_id(base::BrokerId) const;
 };
 
 /// The metadata that a restored cluster starts from. It has no brokers, no tiers and no deleted

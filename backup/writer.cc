@@ -28,6 +28,17 @@ std::string digest_of(const TopicIndex& index) {
     return identity::digest(identity::Hash::sha256, index.SerializeAsString());
 }
 
+/// As when nodes with a fixed cluster.id have come back empty. False if it is unknown.
+bool has_only_new_disks(const metadata::Image& before, const metadata::Image& now) {
+    std::set<base::Uuid> old_dirs;
+    for (const auto& [id, broker] : before.brokers())
+        old_dirs.insert(broker->log_dirs.begin(), broker->log_dirs.end());
+    for (const auto& [id, broker] : now.brokers())
+        for (const base::Uuid& dir : broker->log_dirs)
+            if (old_dirs.contains(dir)) return false;
+    return !old_dirs.empty();
+}
+
 }  // namespace
 
 base::Result<Manifest> Writer::create(bool full) {
@@ -81,15 +92,24 @@ base::Status Writer::open_draft(bool full) {
     ASSIGN_OR_RETURN(stored_, list_data());
     if (draft_.id == id) return base::ok();
     draft_ = {};
-    if (!full && !ids.empty()) RETURN_IF_ERROR(load_parent(ids.back()));
+    if (!full && !ids.empty()) RETURN_IF_ERROR(load_parent(ids.back(), *image));
     draft_.id = id;
     return base::ok();
 }
 
 /// Topics whose index can't be read are copied from their start.
-base::Status Writer::load_parent(int64_t id) {
+base::Status Writer::load_parent(int64_t id, const metadata::Image& image) {
     const auto parent = read_manifest(objects_, id);
     if (!parent.ok()) return is_unreadable(parent.status()) ? base::ok() : parent.status();
+    const auto before = read_image(objects_, *parent);
+    if (!before.ok() && !is_unreadable(before.status())) return before.status();
+    if (before.ok() && has_only_new_disks(**before, image))
+        return base::precondition(
+            fmt::format("no broker has a disk that it had at backup {}, so this may be an empty "
+                        "cluster with the old "
+                        "cluster.id\nRestore that backup. Or, to go on and let it expire: moldau "
+                        "backup create --full",
+                        id));
     draft_.parent_nonce = parent->nonce();
     for (const auto& topic : parent->topics()) draft_.topics[topic.id()] = {};
     return for_each_parallel(

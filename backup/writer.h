@@ -59,7 +59,7 @@ class Writer {
 
     base::Result<Manifest> attempt(bool full, int failures, base::InstantMs started_at);
     base::Status open_draft(bool full);
-    base::Status load_parent(int64_t id);
+    base::Status load_parent(int64_t id, const metadata::Image&);
     base::Result<std::set<std::string>> list_data();
     std::vector<Job> plan(const Cut&);
     base::Result<Cut> copy_cut(int failures, Manifest&);

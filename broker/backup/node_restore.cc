@@ -16,6 +16,7 @@
 #include "io/posix_disk.h"
 #include "metadata/delta.h"
 #include "metadata/records.h"
+#include "metadata/restored_ids.h"
 #include "metadata/tier.h"
 #include "spdlog/fmt/fmt.h"
 #include "storage/store/rocks_store.h"
@@ -79,8 +80,9 @@ class NodeRestore {
                 ? write_metadata()
                 : open_metadata_log(*store_, settings_, plan_.target.cluster_id).status());
         store_.reset();
-        RETURN_IF_ERROR(
-            directories->belong_to(plan_.target.cluster_id, plan_.target.log_dir_id(settings_.id)));
+        RETURN_IF_ERROR(directories->belong_to(
+            plan_.target.cluster_id,
+            metadata::restored_log_dir_id(plan_.target.cluster_id, settings_.id)));
         if (own_) RETURN_IF_ERROR(own_->objects().put_unchanged(restored_node_key(settings_), {}));
         RETURN_IF_ERROR(disk_->remove(restore_marker_path(settings_)));
         return disk_->sync_directory(settings_.metadata_dir);
@@ -186,19 +188,18 @@ base::Status check_blank(const Settings& settings) {
                                             paths.empty() ? settings.metadata_dir : paths.front()));
 }
 
-base::Status check_first_restore(const Settings& settings, const RestorePlan& plan) {
+base::Result<std::string> check_first_restore(const Settings& settings) {
+    ASSIGN_OR_RETURN(const auto own, open_own_bucket(settings));
+    if (own && !io::posix_disk()->exists(restore_marker_path(settings))) {
+        ASSIGN_OR_RETURN(const auto restored, own->objects().list(kRestoredNodesFolder));
+        if (base::contains(restored, restored_node_key(settings)))
+            return base::already_exists(fmt::format(
+                "node {} has been restored with this bucket.url before", settings.id.value));
+    }
     ASSIGN_OR_RETURN(const auto replies, probe_peers(settings, new_member(settings), {}));
     for (const auto& [id, reply] : replies)
-        if (reply.ok() && !reply->cluster_id.empty() &&
-            (reply->cluster_id != plan.target.cluster_id || settings.id == plan.founder))
-            return base::already_exists(
-                fmt::format("node {} runs in cluster {}", id, reply->cluster_id));
-    ASSIGN_OR_RETURN(const auto own, open_own_bucket(settings));
-    if (!own || io::posix_disk()->exists(restore_marker_path(settings))) return base::ok();
-    ASSIGN_OR_RETURN(const auto restored, own->objects().list(kRestoredNodesFolder));
-    if (!base::contains(restored, restored_node_key(settings))) return base::ok();
-    return base::already_exists(
-        fmt::format("node {} has been restored with this bucket.url before", settings.id.value));
+        if (reply.ok() && !reply->cluster_id.empty()) return reply->cluster_id;
+    return "";
 }
 
 base::Status restore_node(const Settings& settings, OpenBucket& source, const RestorePlan& plan,

@@ -8,9 +8,9 @@ namespace broker {
 /// kAlreadyExists if the node has data, other than that of an unfinished restore.
 base::Status check_blank(const Settings&);
 
-/// kAlreadyExists if the node must join a cluster instead: one that runs at the voters' addresses,
-/// or the one that it has been restored into before.
-base::Status check_first_restore(const Settings&, const RestorePlan&);
+/// kAlreadyExists if the node has been restored with its bucket.url before. Returns the id of the
+/// cluster that runs at the voters' addresses; empty if none does.
+base::Result<std::string> check_first_restore(const Settings&);
 
 /// The node does not start until this has succeeded. It may be repeated after a failure.
 base::Status restore_node(const Settings&, OpenBucket& source, const RestorePlan&,

@@ -136,7 +136,8 @@ uint64_t total_bytes(const std::vector<RestorePlan::Partition>& partitions) {
 base::Result<std::unique_ptr<RestorePlan>> plan_restore(const Settings& settings,
                                                         OpenBucket& source,
                                                         backup::Manifest manifest,
-                                                        std::vector<base::BrokerId> brokers) {
+                                                        std::vector<base::BrokerId> brokers,
+                                                        const std::string& running_cluster) {
     auto plan = std::make_unique<RestorePlan>();
     ASSIGN_OR_RETURN(const auto backed_up, backup::read_image(source.objects(), manifest));
     const auto voters = sorted_voters(settings);
@@ -145,6 +146,12 @@ base::Result<std::unique_ptr<RestorePlan>> plan_restore(const Settings& settings
         fmt::format("{}\n{}\n{}\n{}", manifest.cluster_id(), manifest.nonce(),
                     base::broker_list(voters), own_bucket_url(settings)),
         brokers.empty() ? default_brokers(settings, *backed_up) : std::move(brokers));
+    const bool is_late = running_cluster == plan->target.cluster_id &&
+                         settings.id != plan->founder &&
+                         base::contains(plan->target.brokers, settings.id);
+    if (!running_cluster.empty() && !is_late)
+        return base::already_exists("cluster " + running_cluster +
+                                    " runs at the voters' addresses");
     plan->manifest = std::move(manifest);
     ASSIGN_OR_RETURN(plan->image, backup::restored_image(*backed_up, plan->target));
     RETURN_IF_ERROR(check_target(settings, *plan, source.url()));

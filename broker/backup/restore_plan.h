@@ -36,8 +36,10 @@ uint64_t total_bytes(const std::vector<RestorePlan::Partition>&);
 
 /// Reads the backup's metadata and indexes, and checks that this node can take its part. Without
 /// `brokers` they are the backup's, or this one if it names no voters. Changes nothing. Blocks.
+/// kAlreadyExists if the node can only join the `running_cluster`, which is an id or empty.
 base::Result<std::unique_ptr<RestorePlan>> plan_restore(const Settings&, OpenBucket& source,
                                                         backup::Manifest,
-                                                        std::vector<base::BrokerId> brokers);
+                                                        std::vector<base::BrokerId> brokers,
+                                                        const std::string& running_cluster);
 
 }  // namespace broker

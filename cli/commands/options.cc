@@ -18,8 +18,9 @@ void add_configuration_options(CLI::App& command, Configuration& to) {
 }
 
 void add_bucket_options(CLI::App& command, BackupChoice& to) {
-    command.add_option("--from", to.url,
-                       "The bucket.url of the cluster that has taken the backups");
+    command
+        .add_option("--from", to.url, "The bucket.url of the cluster that has taken the backups")
+        ->type_name("URL");
     add_configuration_options(command, to.configuration);
 }
 

@@ -65,14 +65,14 @@ struct RestoreNode : RestoreCommand {
         ASSIGN_OR_RETURN(const auto properties, choice.configuration.read());
         const broker::Settings settings = broker::settings_from(properties);
         RETURN_IF_ERROR(broker::check_blank(settings));
+        ASSIGN_OR_RETURN(const std::string running_cluster, broker::check_first_restore(settings));
         ASSIGN_OR_RETURN(const auto source, choice.open());
         ASSIGN_OR_RETURN(auto manifest, choice.find(*source));
         std::vector<base::BrokerId> ids;
         for (const int32_t id : brokers) ids.push_back({id});
-        ASSIGN_OR_RETURN(
-            const auto plan,
-            broker::plan_restore(settings, *source, std::move(manifest), std::move(ids)));
-        RETURN_IF_ERROR(broker::check_first_restore(settings, *plan));
+        ASSIGN_OR_RETURN(const auto plan,
+                         broker::plan_restore(settings, *source, std::move(manifest),
+                                              std::move(ids), running_cluster));
         ASSIGN_OR_RETURN(const bool restores,
                          approve(plan->manifest, plan_text(settings, *plan), plan->warnings));
         if (restores) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/contains.h"
 #include "config/balancer_options.h"
 #include "config/broker_options.h"
 #include "controller/decisions/deleted_topics.h"
@@ -10,7 +11,9 @@
 #include "controller/decisions/shared_defaults.h"
 #include "metadata/drained.h"
 #include "metadata/features.h"
+#include "metadata/partition_state.h"
 #include "metadata/records.h"
+#include "metadata/restored_ids.h"
 
 namespace controller {
 
@@ -104,6 +107,25 @@ bool has_new_disk(const Broker* old, Shift::Kind leaves) {
     return leaves == Shift::leaves_blank || (old && old->new_disk && leaves != Shift::leaves);
 }
 
+/// A partition would come up empty if its last restored replica registered with a blank disk.
+std::optional<Error> missed_restore(const metadata::Image& image, const Broker& broker) {
+    const base::Uuid restored = metadata::restored_log_dir_id(image.cluster_id(), broker.id);
+    const auto& former = image.safeguards().former_log_dirs;
+    const auto awaited = former.find(broker.id);
+    if (image.broker(broker.id) != nullptr || awaited == former.end() ||
+        awaited->second != std::vector{restored} || base::contains(broker.log_dirs, restored))
+        return std::nullopt;
+    for (const auto& [name, topic] : image.topics())
+        for (const auto& p : topic->partitions)
+            if (metadata::last_complete_replicas(*p) == BrokerIds{broker.id})
+                return Error{ErrorCode::invalid_request,
+                             "broker " + std::to_string(broker.id.value) +
+                                 " was not restored, and no other has " + name + "-" +
+                                 std::to_string(p->index) +
+                                 ". Empty its directories, and run 'moldau restore node' there"};
+    return std::nullopt;
+}
+
 /// One step of a controlled shutdown.
 Decision<HeartbeatAnswer> withdraw(const State& state, const Broker& broker,
                                    const Withdrawal& known, size_t most) {
@@ -146,6 +168,7 @@ kafka::Outcome<Decision<int64_t>> register_broker(const State& state, Registrati
                      "broker " + std::to_string(broker.id.value) +
                          " is already registered by another process"};
     if (auto e = unfit(state, broker)) return *e;
+    if (auto e = missed_restore(state.image, broker)) return *e;
     broker.epoch = same ? old->epoch : index;
     broker.fenced = same ? old->fenced : true;
     broker.in_controlled_shutdown = same && old->in_controlled_shutdown;

@@ -145,10 +145,40 @@ def test_nodes_that_were_not_restored_lose_nothing(site):
     assert sorted(site.consume("events")) == sorted(OLD)
     site.kill(0)
     shutil.rmtree(site.home(0) / "data")
-    assert "runs in cluster" in site.offline("restore", "node", "--if-blank").out
+    assert "before" in site.offline("restore", "node", "--if-blank").out
+    assert "runs at" in site.offline("restore", "node", "--if-blank", "--set", "bucket.url=").out
     site.serve(0)
     site.wait_until_healthy()
     assert sorted(site.consume("events")) == sorted(OLD)
+
+
+def test_a_forgotten_node_with_an_only_replica_is_refused_until_it_is_restored(site):
+    site("topic", "create", "events", "-p", 3, "-r", 1)
+    site.produce("events", OLD, "--batch", 5)
+    site.back_up()
+    site.destroy()
+    for node in (0, 1):
+        site.offline("restore", "node", node=node)
+    site.serve(0, 1)
+    wait_until(lambda: site("controller", "status").out.count("voter") == 1, "node 1 votes")
+    site.start(2)
+    assert site.processes.pop(2).wait(TIMEOUT_SECONDS) == ERROR
+    assert "was not restored" in site.log(2)
+    shutil.rmtree(site.home(2) / "data")
+    site.offline("restore", "node", node=2)
+    site.serve(2)
+    site.wait_until_healthy()
+    assert sorted(site.consume("events")) == sorted(OLD)
+
+
+def test_an_empty_cluster_with_the_old_id_takes_no_backup(single):
+    single.configure(f"cluster.id={single('cluster', 'status', '-o', 'json').json['cluster']}")
+    single.end()
+    shutil.rmtree(single.home(0) / "data")
+    single.serve()
+    assert "may be an empty cluster" in single("backup", "create", code=ERROR).err
+    assert single.back_up("--full")["id"] == 2
+    assert single.back_up()["id"] == 3
 
 
 def test_three_brokers_are_restored_into_one(site, store, tmp_path):
@@ -180,7 +210,7 @@ def test_queues_go_on_links_are_paused_and_deleted_topics_are_gone(single, clust
     single("group", "config", "workers", "--set", "share.auto.offset.reset=earliest")
     assert single("consume", "events", "--share", "workers", "-n", 100).out.splitlines() == OLD
     single.produce("events", NEW)
-    single.produce("mistake", NEW)
+    single("topic", "create", "mistake")
     single("topic", "delete", "mistake")
     single.back_up()
     cluster.produce("copied", NEW)
