@@ -24,22 +24,24 @@ moldau_embed(lab_texts lab
     scenario/ready/cluster-lost.lab scenario/ready/follower-disk-hangs.lab scenario/ready/leader-disk-hangs.lab
     scenario/ready/controller-disk-hangs.lab scenario/ready/leader-cut-from-followers.lab
     scenario/ready/planned-moves.lab scenario/ready/process-frozen.lab scenario/ready/machine-frozen.lab
-    scenario/ready/overloaded.lab scenario/ready/slow-dns.lab)
+    scenario/ready/overloaded.lab scenario/ready/slow-dns.lab scenario/ready/bucket-down.lab
+    scenario/ready/all-disks-lost.lab)
 moldau_library(lab
     COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
-        cluster/placement.cc cluster/watch.cc
+        cluster/placement.cc cluster/watch.cc cluster/offsets.cc
         commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
         faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
         faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
         faults/platform.cc faults/shim_time.cc faults/silence.cc faults/target.cc faults/linked_clusters.cc
-        faults/local_mistakes.cc faults/subprocess.cc
+        faults/local_mistakes.cc faults/subprocess.cc faults/local_bucket.cc
         live/live_view.cc live/picture.cc
         report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
         report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
         report/write.cc
         run/conductor.cc run/healing.cc run/judge.cc run/machine_monitor.cc run/recorder.cc run/replicas.cc
         run/resizing.cc run/results.cc run/runner.cc run/setup.cc run/target_selection.cc run/temporary_folder.cc
+        run/bucket_steps.cc
         scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc scenario/random_scenario.cc
         scenario/drawing.cc scenario/mistakes.cc scenario/ready.cc scenario/vocabulary.cc scenario/words.cc
         shims/power_loss.cc

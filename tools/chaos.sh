@@ -24,6 +24,7 @@ usage() {
   --no-imitations       no values that look like journal frames, record batches or index heads
   --no-ends             nobody asks for the ends of partitions
   --secure              all log in, over TLS
+  --bucket              tiered topics, scheduled backups, and outages of the object store
   --retention-bytes N   what a partition keeps (default: everything)
   --set KEY=VALUE       for every broker
   --keep FOLDER         for everything, kept whatever happens
@@ -65,6 +66,7 @@ while (($#)); do
         --classic-only) all_groups='' && continue ;;
         --no-ends) with+=("no ends") && continue ;;
         --secure) with+=(secure) && continue ;;
+        --bucket) with+=(bucket backups) && continue ;;
         -h | --help) usage && exit ;;
     esac
     if (($# == 0)); then

@@ -29,11 +29,15 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
         case FaultAction::slow_network:
             request.action = FaultAction::free_bandwidth;
             break;
+        case FaultAction::disconnect_bucket:
+            request.action = FaultAction::connect_bucket;
+            break;
         case FaultAction::misconfigure:
             request.action = FaultAction::reconfigure;
             break;
         case FaultAction::launch:
         case FaultAction::back_up_disk:
+        case FaultAction::back_up_cluster:
         case FaultAction::send_bulk:
         case FaultAction::send_imitations:
         case FaultAction::damage_log:

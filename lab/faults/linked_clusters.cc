@@ -3,7 +3,6 @@
 #include <thread>
 
 #include "cli/cluster/look.h"
-#include "cli/cluster/offsets.h"
 #include "cli/links/link_wait.h"
 
 namespace lab {
@@ -42,7 +41,7 @@ base::Status LinkedClusters::link() {
     });
 }
 
-base::Result<LinkedClusters::Successor> LinkedClusters::fail_over(const std::string& topic) {
+base::Result<Successor> LinkedClusters::fail_over(const std::string& topic) {
     ASSIGN_OR_RETURN(cli::KafkaClient client, cli::KafkaClient::connect(standby_->clients()));
     const kafka::AlterLinkRequest request{.name = standby_link,
                                           .action = cli::LinkAction::failover};
@@ -51,14 +50,7 @@ base::Result<LinkedClusters::Successor> LinkedClusters::fail_over(const std::str
         return cli::cut_over_progress(described, true);
     }));
     active_ = std::move(standby_);
-
-    ASSIGN_OR_RETURN(const auto metadata, cli::metadata_of(client, {}));
-    ASSIGN_OR_RETURN(const cli::Topic copy, client.topic(topic));
-    ASSIGN_OR_RETURN(const auto ends,
-                     cli::find_offsets(client, topic, cli::all_partitions(copy), cli::Position{}));
-    Successor out{.brokers = metadata.brokers};
-    for (const auto& [partition, end] : ends) out.ends.push_back(end);
-    return out;
+    return describe_successor(client, topic);
 }
 
 base::Status LinkedClusters::check_for_crashes() {

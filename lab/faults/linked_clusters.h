@@ -3,8 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "lab/cluster/watch.h"
+#include "lab/cluster/successor.h"
 #include "lab/faults/target.h"
 
 namespace lab {
@@ -18,10 +17,6 @@ class LinkedClusters : public Target {
     /// Creates the link, and waits until it has caught up.
     base::Status link();
 
-    struct Successor {
-        std::vector<Watch::Broker> brokers;
-        std::vector<base::Offset> ends;  // of the topic, by partition
-    };
     /// Makes the standby writable, and kills the remaining brokers of the primary. Only once.
     base::Result<Successor> fail_over(const std::string& topic);
 

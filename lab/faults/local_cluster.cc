@@ -144,12 +144,19 @@ std::vector<Watch::Broker> LocalCluster::spares() const {
     return out;
 }
 
-base::Status LocalCluster::start_all() {
-    ASSIGN_OR_RETURN(const auto ports, cli::local::PortClaim::assign_free_ports(members_));
+base::Result<cli::local::PortClaim> LocalCluster::assign_ports() {
+    for (cli::local::Member& one : members_) one.settings.port = 0;
+    ASSIGN_OR_RETURN(auto ports, cli::local::PortClaim::assign_free_ports(members_));
     clients_.bootstrap = addresses(members_, &cli::local::LaunchSettings::port);
+    return ports;
+}
+
+base::Status LocalCluster::start_all() {
+    ASSIGN_OR_RETURN(const auto ports, assign_ports());
     std::error_code error;
     fs::create_directories(path_, error);
     if (error) return base::internal("can't make " + path_ + ": " + error.message());
+    if (setup_.bucket) RETURN_IF_ERROR(create_bucket());
     if (setup_.secure) {
         const cli::local::Security security(path_);
         RETURN_IF_ERROR(security.enable());
@@ -492,6 +499,11 @@ base::Status LocalCluster::dispatch(const ActionRequest& request) {
         case FaultAction::send_bulk:
         case FaultAction::send_imitations:
             return send_burst(request);
+        case FaultAction::disconnect_bucket:
+        case FaultAction::connect_bucket:
+            return set_bucket_connected(request.action == FaultAction::connect_bucket);
+        case FaultAction::back_up_cluster:
+            return back_up_cluster(request);
         case FaultAction::add:
             for (const int32_t id : request.brokers) absent_.erase(id);
             return start(request.brokers);

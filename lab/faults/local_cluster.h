@@ -12,10 +12,13 @@
 
 #include "base/function.h"
 #include "cli/local/cluster.h"
+#include "cli/local/port_claim.h"
+#include "lab/cluster/successor.h"
 #include "lab/cluster/watch.h"
 #include "lab/faults/packets.h"
 #include "lab/faults/shim_time.h"
 #include "lab/faults/silence.h"
+#include "lab/faults/subprocess.h"
 #include "lab/faults/target.h"
 #include "lab/load/shared.h"
 
@@ -33,6 +36,7 @@ class LocalCluster : public Target {
         bool disk_faults = false, clock_faults = false, dns_faults = false;
         bool damages_disks = false;        // the scenario uses FaultAction::damage_disk
         bool secure = false;               // clients log in, over TLS
+        bool bucket = false;               // a folder beside the brokers
         std::vector<std::string> options;  // key=value
         uint64_t seed = 0;                 // for random choices
     };
@@ -59,6 +63,12 @@ class LocalCluster : public Target {
     std::string unsettled() const override { return unsettled_; }
     base::Result<std::vector<Data>> end() override;
 
+    /// Replaces the cluster with its latest backup, on blank disks and new ports. Only after
+    /// FaultAction::back_up_cluster. kDataLoss: the restore failed.
+    base::Result<Successor> restore_cluster(const std::string& topic);
+    /// kDataLoss: there is no backup, or the latest one is damaged.
+    base::Status verify_backup() const;
+
   private:
     /// Of one check of the cluster's state. On a busy machine the load leaves little CPU time for
     /// it, and a check that is cut short never succeeds, however often it is repeated.
@@ -71,6 +81,8 @@ class LocalCluster : public Target {
 
     base::Status dispatch(const ActionRequest&);
     base::Status start_all();
+    /// Gives all brokers new ports.
+    base::Result<cli::local::PortClaim> assign_ports();
     /// The broker's options while it is not misconfigured, as key=value.
     std::vector<std::string> options_of(int32_t broker) const;
     base::Result<std::vector<std::string>> environment(int32_t broker) const;
@@ -126,6 +138,21 @@ class LocalCluster : public Target {
     bool is_named_as_misconfigured(int32_t broker) const;
     /// A refusal is no error. kFailedPrecondition: the command timed out, or was not understood.
     base::Status run_broker_command(const ActionRequest&) const;
+    /// Runs this program with those arguments.
+    base::Result<SubprocessResult> run_command(std::vector<std::string> arguments,
+                                               std::chrono::seconds timeout) const;
+    /// Appends the arguments that connect a command to the cluster.
+    std::vector<std::string> as_client(std::vector<std::string> arguments) const;
+
+    // In local_bucket.cc.
+    std::string bucket_path() const { return path_ + "/bucket"; }
+    base::Status create_bucket();
+    base::Status set_bucket_connected(bool connected);
+    size_t count_bucket_failures() const;
+    base::Status back_up_cluster(const ActionRequest&);
+    base::Status restore_node(int32_t broker, const std::string& from) const;
+    /// kDataLoss, with its output, if it fails.
+    base::Status run_backup_command(const std::vector<std::string>& arguments) const;
 
     std::vector<int32_t> all() const;  // except the absent ones
     const cli::local::Member& member(int32_t broker) const {
@@ -151,8 +178,10 @@ class LocalCluster : public Target {
     std::set<int32_t> unready_;                        // launched, and not yet seen to serve
     std::set<int32_t> damaged_;  // or restored, until the cluster has recovered
     std::map<int32_t, Silence> silences_;
-    std::string topic_id_;                // of the topic whose segments are damaged
-    int bursts_ = 0;                      // each uses a new topic
+    std::string topic_id_;               // of the topic whose segments are damaged
+    int bursts_ = 0;                     // each uses a new topic
+    size_t bucket_failures_before_ = 0;  // logged before its last outage
+    Offsets ends_before_backup_;
     std::map<pid_t, int> exit_statuses_;  // from waitpid()
     std::mt19937_64 random_;
     cli::Common clients_;

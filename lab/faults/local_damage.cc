@@ -58,6 +58,8 @@ std::optional<bool> LocalCluster::has_hit_fault(FaultAction action, int32_t brok
     if (action == FaultAction::drop_requests || action == FaultAction::drop_responses)
         return packets().were_dropped(member(broker).settings.controller_port);
     if (action == FaultAction::misconfigure) return is_named_as_misconfigured(broker);
+    if (action == FaultAction::disconnect_bucket)
+        return count_bucket_failures() > bucket_failures_before_;
     if (action == FaultAction::slow_network) return packets().were_delayed();
     if (action == FaultAction::silence)
         return silences_.contains(broker) && silences_.at(broker).has_dropped_packets();

@@ -64,20 +64,28 @@ bool LocalCluster::is_named_as_misconfigured(int32_t broker) const {
            });
 }
 
-/// Runs the program itself, since its checks are among the safeguards under test.
-base::Status LocalCluster::run_broker_command(const ActionRequest& request) const {
-    constexpr std::chrono::seconds timeout{90};  // above the commands' own
+base::Result<SubprocessResult> LocalCluster::run_command(std::vector<std::string> arguments,
+                                                         std::chrono::seconds timeout) const {
     std::error_code error;
     const std::string program = std::filesystem::read_symlink("/proc/self/exe", error);
     if (error) return base::precondition("can't find this program's file: " + error.message());
+    arguments.insert(arguments.begin(), program);
+    return run_subprocess(std::move(arguments), path_ + "/command.log", timeout);
+}
+
+std::vector<std::string> LocalCluster::as_client(std::vector<std::string> arguments) const {
+    arguments.insert(arguments.end(), {"-b", clients_.bootstrap});
+    if (!clients_.command_config.empty())
+        arguments.insert(arguments.end(), {"--command-config", clients_.command_config});
+    return arguments;
+}
+
+/// Runs the program itself, since its checks are among the safeguards under test.
+base::Status LocalCluster::run_broker_command(const ActionRequest& request) const {
+    constexpr std::chrono::seconds timeout{90};  // above the commands' own
     for (const int32_t id : request.brokers) {
-        std::vector<std::string> arguments = broker_command(request.action, id);
-        arguments.insert(arguments.begin(), program);
-        arguments.insert(arguments.end(), {"-b", clients_.bootstrap});
-        if (!clients_.command_config.empty())
-            arguments.insert(arguments.end(), {"--command-config", clients_.command_config});
         ASSIGN_OR_RETURN(const SubprocessResult result,
-                         run_subprocess(std::move(arguments), path_ + "/command.log", timeout));
+                         run_command(as_client(broker_command(request.action, id)), timeout));
         const std::string response = result.output.substr(0, result.output.find('\n'));
         if (!result.exit_code || (*result.exit_code != 0 && !is_refusal(*result.exit_code)))
             return base::precondition("`" + text_of({request.action, {id}}) +

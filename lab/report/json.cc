@@ -50,7 +50,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Run, scenario, text, command, cl
                                                 latencies, slice_seconds, whole, faults,
                                                 expectations, anomalies, anomaly_count, lost,
                                                 committed, placement, setup, machine,
-                                                risky_settings, not_copied, clients)
+                                                risky_settings, not_copied, clients, restored)
 
 std::string run_json(const Run& run) {
     return nlohmann::json(run).dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";

@@ -101,6 +101,16 @@ TEST(Headline, NamesTheRecordsThatAFailoverLost) {
     EXPECT_THAT(headline(run), HasSubstr("The failover lost 5"));
 }
 
+TEST(Headline, NamesTheRecordsThatARestoreLost) {
+    lab::Run run = a_run();
+    run.not_copied = 5;
+    run.restored = true;
+    EXPECT_THAT(
+        headline(run),
+        HasSubstr(
+            "The restore lost 5 of 11,999 acknowledged records, which were newer than the backup"));
+}
+
 TEST(Clients, AreInTheTextThePageAndTheJson) {
     lab::Run run = a_run();
     run.clients = {{"member", "librdkafka", 1.25, 10, "a commit", 1}, {"watcher", "librdkafka"}};

@@ -167,8 +167,10 @@ struct Run {
     std::vector<Violation> anomalies;  // the first of each kind
     uint64_t anomaly_count = 0;        // the total
     int64_t lost = 0;  // acknowledged records that were missing in the end; -1: not all were read
-    /// Acknowledged records that the standby lacked at a failover; not in `lost`. -1: no failover.
+    /// Acknowledged records that the standby lacked at a failover, or that were newer than the
+    /// backup at a restore; not in `lost`. -1: there was neither.
     int64_t not_copied = -1;
+    bool restored = false;   // the cluster was restored from a backup
     uint64_t committed = 0;  // transactions
     Placement placement;
     Setup setup;

@@ -165,7 +165,8 @@ Html verdict_section(const Run& run) {
     Html numbers = lost_number(run);
     if (run.not_copied >= 0)
         numbers += key_number("Not copied", count_text(static_cast<uint64_t>(run.not_copied)),
-                              "lost in the failover", run.not_copied > 0 ? "warn" : "good");
+                              run.restored ? "lost since the backup" : "lost in the failover",
+                              run.not_copied > 0 ? "warn" : "good");
     numbers += outage_number(run);
     numbers += key_number("Latency, p99", latency_text(run.whole.p99_ms),
                           "longest " + latency_text(run.whole.max_ms));

@@ -35,9 +35,11 @@ std::string losses(const Run& run) {
 }
 
 std::string failover_loss(const Run& run) {
-    return "The failover lost " + count_text(static_cast<uint64_t>(run.not_copied)) + " of " +
+    return (run.restored ? "The restore lost " : "The failover lost ") +
+           count_text(static_cast<uint64_t>(run.not_copied)) + " of " +
            counted_text(acknowledged(run), "acknowledged record") +
-           ", which the link had not copied yet";
+           (run.restored ? ", which were newer than the backup"
+                         : ", which the link had not copied yet");
 }
 
 std::string misses(const Run& run) {

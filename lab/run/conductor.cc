@@ -22,7 +22,7 @@ using Clock = std::chrono::steady_clock;
 Conductor::Conductor(const Scenario& scenario, Target& target,
                      const std::vector<Watch::Broker>& brokers, const Watch& watch,
                      const load::Shared& load, Recorder& recorder, LiveView& screen,
-                     cli::Signals& signals, base::Function<base::Status()> move_to_standby)
+                     cli::Signals& signals, base::Function<base::Status()> replace_cluster)
     : scenario_(scenario),
       target_(target),
       brokers_(brokers),
@@ -31,7 +31,7 @@ Conductor::Conductor(const Scenario& scenario, Target& target,
       recorder_(recorder),
       screen_(screen),
       signals_(signals),
-      move_to_standby_(std::move(move_to_standby)) {}
+      replace_cluster_(std::move(replace_cluster)) {}
 
 base::Status Conductor::check_actions(const Scenario& scenario, const Target& target) {
     for (const Instruction& one : scenario.instructions)
@@ -49,6 +49,7 @@ base::Status Conductor::run(double min_seconds, bool ends_on_time) {
     base::Status status;
     do status = recover(run_once(max_seconds));
     while (status.ok() && recorder_.now() < min_seconds);
+    if (status.ok() && scenario_.bucket) status = wait_for_bucket();
     if (status.ok()) status = finish();
     // Undo the faults: clients finish quickly only if brokers are up, and an external cluster must
     // be left as it was. Ignore further signals, as a closed terminal sends several.
@@ -97,12 +98,12 @@ base::Status Conductor::execute(const Instruction& line) {
     recorder_.set_activity(line.text);
     const size_t at = steps_.size();
     using Kind = Step::Kind;
-    const bool heals =
-        line.verb == Verb::heal || line.verb == Verb::start || line.verb == Verb::fail_over;
-    const Kind kind = line.verb == Verb::load           ? Kind::load
-                      : heals                           ? Kind::heal
-                      : line.verb >= Verb::wait_in_sync ? Kind::wait
-                                                        : Kind::fault;
+    const bool heals = line.verb == Verb::heal || line.verb == Verb::start ||
+                       line.verb == Verb::fail_over || line.verb == Verb::restore_cluster;
+    const Kind kind = line.verb == Verb::load              ? Kind::load
+                      : heals                              ? Kind::heal
+                      : line.verb >= Verb::back_up_cluster ? Kind::wait
+                                                           : Kind::fault;
     steps_.push_back({.kind = kind, .text = line.text, .from = recorder_.now()});
     base::Status status = dispatch(line);
     steps_[at].until = recorder_.now();
@@ -120,7 +121,13 @@ base::Status Conductor::dispatch(const Instruction& line) {
         case Verb::heal:
             return heal();
         case Verb::fail_over:
-            return fail_over();
+            return replace_cluster("the standby took over, and the clients restarted there");
+        case Verb::restore_cluster:
+            return replace_cluster("all brokers were restored, and the clients restarted");
+        case Verb::back_up_cluster:
+            return back_up_cluster();
+        case Verb::wait_tiered:
+            return wait_until_tiered(line.seconds);
         case Verb::wait_in_sync:
             return wait_in_sync(line.seconds);
         case Verb::wait_leaders:

@@ -20,7 +20,7 @@ class Conductor {
     /// The brokers include those that the scenario adds later.
     Conductor(const Scenario&, Target&, const std::vector<Watch::Broker>&, const Watch&,
               const load::Shared& load, Recorder&, LiveView&, cli::Signals&,
-              base::Function<base::Status()> move_to_standby);
+              base::Function<base::Status()> replace_cluster);
 
     /// Executes all lines, and repeats them until `min_seconds` have passed. With `ends_on_time` it
     /// stops at that time even in mid-scenario, as soon as no fault is active. After each pass it
@@ -28,6 +28,7 @@ class Conductor {
     ///   kFailedPrecondition  a fault could not be injected, or had no effect: the run is invalid
     ///   kDeadlineExceeded    a wait timed out
     ///   kInternal            a broker crashed, or did not come back
+    ///   kDataLoss            a backup could not be taken or restored
     ///   kCancelled           interrupted by a signal; faults are still healed
     base::Status run(double min_seconds, bool ends_on_time);
     /// Checks that the target supports every action of the scenario; see Target::check_supported().
@@ -101,8 +102,19 @@ class Conductor {
     /// stays active until the next attempt.
     base::Status undo();
     base::Status heal();
-    /// Ends the active faults by leaving their cluster behind.
-    base::Status fail_over();
+    /// Ends the active faults by leaving their cluster behind, for a standby or a restored one.
+    base::Status replace_cluster(const char* detail);
+
+    // In bucket_steps.cc.
+    base::Status back_up_cluster();
+    base::Status wait_until_tiered(double seconds);
+    base::Status wait_for_next_backup(double seconds);
+    /// Proves that uploads and scheduled backups work. The final reader then gets all records so
+    /// far from the bucket.
+    base::Status wait_for_bucket();
+    /// A failed request does not end the wait.
+    base::Status poll_cluster(base::Function<base::Result<bool>(cli::KafkaClient&)> reached,
+                              double seconds, const std::string& what);
 
     // In resizing.cc.
     base::Status resize(const Instruction&);
@@ -143,7 +155,7 @@ class Conductor {
     Recorder& recorder_;
     LiveView& screen_;
     cli::Signals& signals_;
-    base::Function<base::Status()> move_to_standby_;  // the target, the watch and the load
+    base::Function<base::Status()> replace_cluster_;  // the target, the watch and the load
     std::vector<Step> steps_;
     std::string failed_;
     std::vector<ActiveFault> active_;

@@ -59,6 +59,8 @@ bool Conductor::has_effect(const ActiveFault& active) const {
         case FaultAction::slow_dns:
             // Only a broker that connects resolves a name, and one that is down can't.
             return std::ranges::any_of(active.request.brokers, has_hit);
+        case FaultAction::disconnect_bucket:
+            return has_hit(active.request.brokers.front());  // they share it
         case FaultAction::silence:
             if (!all_have_hit()) return false;
             [[fallthrough]];
@@ -106,7 +108,9 @@ base::Status Conductor::wait_for_effects(double seconds) {
 std::vector<int32_t> Conductor::healthy_brokers() const {
     std::vector<int32_t> out = all();
     for (const ActiveFault& active : active_) {
-        if (!inverse_of(active.request)) continue;
+        // Brokers must serve without their bucket.
+        if (!inverse_of(active.request) || active.request.action == FaultAction::disconnect_bucket)
+            continue;
         for (const int32_t broker : active.request.brokers)
             if (!base::contains(active.over, broker)) std::erase(out, broker);
     }
@@ -159,14 +163,14 @@ base::Status Conductor::heal() {
     return seen.ok() || absl::IsInternal(undone) || absl::IsCancelled(undone) ? undone : seen;
 }
 
-base::Status Conductor::fail_over() {
+base::Status Conductor::replace_cluster(const char* detail) {
     RETURN_IF_ERROR(wait_for_effects());
     const double began = recorder_.now();
-    RETURN_IF_ERROR(move_to_standby_());
+    RETURN_IF_ERROR(replace_cluster_());
     for (const ActiveFault& active : std::exchange(active_, {}))
         record_start(steps_[active.step], began);
     leaderless_.reset();
-    steps_.back().detail = "the standby took over, and the clients restarted there";
+    steps_.back().detail = detail;
     screen_.note(steps_.back().detail);
     return base::ok();
 }

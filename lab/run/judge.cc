@@ -24,6 +24,8 @@ void record_failure(const Ending& ending, Run& run) {
                     "a broker ended by itself, does not serve again, or has a damaged log", what);
     } else if (absl::IsOutOfRange(ending.status) && !ending.is_external) {
         add_anomaly(run, "overrun", "a fast producer was not just slowed down", what);
+    } else if (absl::IsDataLoss(ending.status) && !ending.is_external) {
+        add_anomaly(run, "bad backup", "a backup could not be taken, verified or restored", what);
     } else if (absl::IsDeadlineExceeded(ending.status)) {
         run.expectations.push_back({.text = ending.failed, .measured = what});
     } else {

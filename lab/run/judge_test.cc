@@ -46,6 +46,11 @@ TEST_F(JudgeTest, TheLabsOwnFailureDoesNotBlameAnExternalCluster) {
     EXPECT_EQ(run_.why, "can't open the log: no space left on device");
 }
 
+TEST_F(JudgeTest, ABadBackupBreaksAPromise) {
+    EXPECT_EQ(verdict({.status = base::data_loss("there is no backup")}), Verdict::broken);
+    EXPECT_THAT(run_.why, HasSubstr("bad backup"));
+}
+
 TEST_F(JudgeTest, AWaitThatTimesOutIsMissed) {
     EXPECT_EQ(verdict({.status = absl::DeadlineExceededError("not after 60 s"),
                        .failed = "wait until in sync"}),

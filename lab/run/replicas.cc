@@ -20,7 +20,7 @@ bool is_of_a_partition(const std::string& name) {
 
 base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node,
                                      uint64_t run_number, const std::string& history,
-                                     std::optional<base::Uuid> pruned_topic,
+                                     const std::vector<base::Uuid>& pruned_topics,
                                      base::Offset block_offsets) {
     const auto disk = io::posix_disk();
     ASSIGN_OR_RETURN(const auto lock, disk->lock(directory));
@@ -31,7 +31,8 @@ base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node
     for (const std::string& name : names) {
         if (!is_of_a_partition(name)) continue;
         Event named{.op = Op::name_partition, .partition = partitions++, .name = name};
-        if (pruned_topic && name.starts_with(pruned_topic->to_string())) named.flags = flag::pruned;
+        for (const base::Uuid& topic : pruned_topics)
+            if (name.starts_with(topic.to_string())) named.flags = flag::pruned;
         out->add(named);
         const auto block = [&](base::Offset begin, uint64_t hash) {
             out->add({.op = Op::replica_hash,

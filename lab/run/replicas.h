@@ -1,7 +1,7 @@
 #pragma once
 #include <cstdint>
-#include <optional>
 #include <string>
+#include <vector>
 
 #include "base/ids.h"
 #include "base/status.h"
@@ -10,11 +10,11 @@
 namespace lab {
 
 /// Writes a history with the hashes of all partitions in one log directory of a stopped node, so
-/// that the checker can compare replicas. Returns the number of partitions. `pruned_topic` is one
-/// whose oldest records the cluster deletes by itself.
+/// that the checker can compare replicas. Returns the number of partitions. The cluster itself
+/// deletes the oldest records of `pruned_topics` from its disks.
 base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node,
                                      uint64_t run_number, const std::string& history,
-                                     std::optional<base::Uuid> pruned_topic,
-                                     base::Offset block_offsets = 1000);
+                                     const std::vector<base::Uuid>& pruned_topics,
+                                     base::Offset block_offsets);
 
 }  // namespace lab

@@ -90,9 +90,10 @@ class Runner {
 
     base::Status start() {
         if (settings_.native) RETURN_IF_ERROR(check_native_client(scenario_, !settings_.against));
-        if (scenario_.standby && settings_.minutes > 0)
+        if (scenario_.replaces_cluster() && settings_.minutes > 0)
             return base::invalid(
-                "a scenario with `standby` can't be repeated: leave out --minutes");
+                "a scenario with `standby` or `restore the cluster` can't be repeated: leave out "
+                "--minutes");
         if (!settings_.against) RETURN_IF_ERROR(start_cluster());
         cli::Interruption interruption([this] { return interrupted(); });
         if (settings_.against) RETURN_IF_ERROR(find_cluster());
@@ -136,6 +137,7 @@ class Runner {
         if (settings_.native) native_ = cluster->grpc();
         brokers_ = cluster->spares();
         if (scenario_.standby) return start_standby(std::move(cluster));
+        local_ = cluster.get();
         target_ = std::move(cluster);
         return base::ok();
     }
@@ -151,18 +153,22 @@ class Runner {
         return base::ok();
     }
 
-    base::Status move_to_standby() {
+    base::Status replace_cluster() {
         const cli::Interruption interruption([this] { return interrupted(); });
         RETURN_IF_ERROR(load_->abandon_cluster());
-        ASSIGN_OR_RETURN(const auto standby, linked_->fail_over(topic_));
-        load_->resume_on(target_->clients(), standby.ends);
-        watch_->move_to(standby.brokers);
+        ASSIGN_OR_RETURN(const Successor next, scenario_.standby ? linked_->fail_over(topic_)
+                                                                 : local_->restore_cluster(topic_));
+        load_->resume_on(target_->clients(), next.ends);
+        watch_->move_to(next.brokers);
+        run_.restored = !scenario_.standby;
         return base::ok();
     }
 
     base::Status find_cluster() {
         if (scenario_.standby)
             return base::invalid("`standby` is possible only with brokers that the lab starts");
+        if (scenario_.bucket)
+            return base::invalid("`bucket` is possible only with brokers that the lab starts");
         if (scenario_.all_group_types)
             return base::invalid(
                 "`all group types` is possible only with brokers that the lab starts: it needs "
@@ -198,9 +204,13 @@ class Runner {
         else screen_.note("the lab breaks nothing by itself: it asks you for each fault");
     }
 
-    static base::Status make_topic(cli::KafkaClient& client, const cli::NewTopic& spec) {
+    base::Status make_topic(cli::KafkaClient& client, const cli::NewTopic& spec) {
         RETURN_IF_ERROR(cli::create_topic(client, spec, true).status());
-        return client.retry([&] { return cli::check_topic_ready(client, spec.name); });
+        RETURN_IF_ERROR(client.retry([&] { return cli::check_topic_ready(client, spec.name); }));
+        if (!is_tiered(spec)) return base::ok();
+        ASSIGN_OR_RETURN(const auto topic, client.topic(spec.name));
+        pruned_topics_.push_back(topic.topic_id);
+        return base::ok();
     }
 
     Setup setup_of(cli::KafkaClient& client) const {
@@ -252,7 +262,7 @@ class Runner {
         const double total = std::max(scenario_.seconds(), settings_.minutes * 60);
         Recorder recorder(*load_, *watch_, screen_, scenario_.min_isr, total);
         Conductor conductor(scenario_, *target_, brokers_, *watch_, load_->seen(), recorder,
-                            screen_, signals_, [this] { return move_to_standby(); });
+                            screen_, signals_, [this] { return replace_cluster(); });
         ending_.status = conductor.run(settings_.minutes * 60, settings_.ends_on_time);
         RETURN_IF_ERROR(recorder.history_status());
         ending_.cut_short = absl::IsCancelled(ending_.status);
@@ -260,7 +270,7 @@ class Runner {
         ending_.leaderless = conductor.leaderless();
         run_.steps = conductor.steps();
         run_.placement = conductor.placement();
-        share_state_topic_ = conductor.share_state_topic();
+        if (const auto topic = conductor.share_state_topic()) pruned_topics_.push_back(*topic);
         run_.seconds = recorder.now();
         if (!ending_.cut_short) {
             recorder.set_activity("reading everything once more");
@@ -308,12 +318,15 @@ class Runner {
         std::vector<std::string> histories{clients};
         const auto data = target_->end();
         if (!data.ok() && !absl::IsInternal(ending_.status)) ending_.status = data.status();
+        if (ending_.status.ok() && scenario_.backups) ending_.status = verify_backup();
         if (!data.ok() || !is_in_sync) return check_files(histories);
+        // Only whole blocks are compared, and a tiered log has few records on disk.
+        const base::Offset block_offsets = scenario_.bucket ? 50 : 1000;
         for (const Target::Data& one : *data) {
             histories.push_back(in_folder("replicas-" + std::to_string(one.broker)));
             const base::Status hashed =
                 hash_replicas(one.directory, static_cast<uint32_t>(one.broker), settings_.seed,
-                              histories.back(), share_state_topic_)
+                              histories.back(), pruned_topics_, block_offsets)
                     .status();
             // The full disk is the lab's problem, not the cluster's.
             if (absl::IsResourceExhausted(hashed)) return hashed;
@@ -323,6 +336,12 @@ class Runner {
                                                 ": " + base::message(hashed));
         }
         return check_files(histories);
+    }
+
+    base::Status verify_backup() {
+        RETURN_IF_ERROR(local_->verify_backup());
+        screen_.note("the latest backup is intact");
+        return base::ok();
     }
 
     const Settings& settings_;
@@ -335,12 +354,13 @@ class Runner {
     std::optional<TemporaryFolder> folder_;  // outlives the brokers in it
     std::unique_ptr<Target> target_;
     LinkedClusters* linked_ = nullptr;  // the target, if the scenario has a standby
+    LocalCluster* local_ = nullptr;     // the target, if it is a single local cluster
     std::optional<load::GrpcAccess> native_;
     std::vector<Watch::Broker> brokers_;  // with those that are added later
     std::unique_ptr<Watch> watch_;
     std::unique_ptr<load::Load> load_;
     Ending ending_{.is_external = settings_.against.has_value()};
-    std::optional<base::Uuid> share_state_topic_;
+    std::vector<base::Uuid> pruned_topics_;  // see hash_replicas()
     Observations observations_;
     Run run_;
 };

@@ -6,15 +6,14 @@
 #include <utility>
 
 #include "config/balancer_options.h"
+#include "config/bucket_options.h"
 #include "lab/faults/large_requests.h"
 
 namespace lab {
 namespace {
 
 bool has_any(const Scenario& scenario, std::initializer_list<Verb> verbs) {
-    return std::ranges::any_of(scenario.instructions, [&](const Instruction& one) {
-        return std::ranges::find(verbs, one.verb) != verbs.end();
-    });
+    return std::ranges::any_of(verbs, [&](Verb verb) { return scenario.has(verb); });
 }
 
 bool moves_clocks(const Scenario& scenario) {
@@ -35,6 +34,13 @@ bool inherits_min_isr(const Scenario& scenario) {
 /// Small, so that segments close soon if the scenario needs closed ones.
 constexpr const char* segment_bytes = "65536";
 
+/// One to two segments stay on disk.
+void tier(cli::NewTopic& topic) {
+    topic.configs.emplace_back(config::remote_storage_enable, "true");
+    topic.configs.emplace_back("segment.bytes", segment_bytes);
+    topic.configs.emplace_back("local.retention.bytes", segment_bytes);
+}
+
 std::string dead_letter_topic(const std::string& first_topic) { return "dlq." + first_topic; }
 
 }  // namespace
@@ -49,7 +55,13 @@ LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
                                          Verb::lose_power, Verb::fill_metadata});
     out.clock_faults = moves_clocks(scenario);
     out.dns_faults = has_any(scenario, {Verb::slow_dns});
-    if (tempts_retention(scenario))
+    out.bucket = scenario.bucket;
+    if (scenario.backups) {
+        out.options.push_back(config::backup_interval_ms + std::string("=3000"));
+        // Backups expire during the run, while later ones share their objects.
+        out.options.push_back(config::backup_retention_ms + std::string("=30000"));
+    }
+    if (tempts_retention(scenario) || scenario.bucket)
         out.options.emplace_back("log.retention.check.interval.ms=1000");
     // No record is rejected for its timestamp.
     if (out.clock_faults)
@@ -97,16 +109,20 @@ std::vector<cli::NewTopic> topics_for(const Scenario& scenario, const std::strin
     if (scenario.retention > 0 || is_external)
         out[0].configs.emplace_back(
             "retention.bytes", std::to_string(scenario.retention > 0 ? scenario.retention : -1));
-    if (scenario.retention > 0 || has_any(scenario, {Verb::damage_log, Verb::damage_disk}) ||
-        tempts_retention(scenario))
+    if (scenario.bucket) tier(out[0]);
+    else if (scenario.retention > 0 || has_any(scenario, {Verb::damage_log, Verb::damage_disk}) ||
+             tempts_retention(scenario))
         out[0].configs.emplace_back("segment.bytes", segment_bytes);
     if (scenario.all_group_types) {
         out.push_back(topic(dead_letter_topic(first), 1));
         out.back().configs.emplace_back("errors.deadletterqueue.group.enable", "true");
     }
     if (!scenario.transactions) return out;
-    out.push_back(topic(first + "-transactions", 3));
-    out.push_back(topic(first + "-transformed", 2));
+    for (cli::NewTopic one :
+         {topic(first + "-transactions", 3), topic(first + "-transformed", 2)}) {
+        if (scenario.bucket) tier(one);
+        out.push_back(std::move(one));
+    }
     out.push_back(topic(first + "-keys", 2));
     // Compacted every few seconds; a reader has a minute to see each deletion.
     const std::vector<std::pair<std::string, std::string>> compaction{
@@ -116,6 +132,11 @@ std::vector<cli::NewTopic> topics_for(const Scenario& scenario, const std::strin
         {"segment.bytes", segment_bytes}};
     out.back().configs.insert(out.back().configs.end(), compaction.begin(), compaction.end());
     return out;
+}
+
+bool is_tiered(const cli::NewTopic& topic) {
+    return std::ranges::any_of(
+        topic.configs, [](const auto& one) { return one.first == config::remote_storage_enable; });
 }
 
 load::Options load_for(const Scenario& scenario, const std::string& first_topic) {
@@ -131,13 +152,13 @@ load::Options load_for(const Scenario& scenario, const std::string& first_topic)
     out.acks = scenario.acks_all ? "all" : "1";
     out.churn = scenario.churn;
     out.imitations = scenario.imitations;
-    // A pending query would delay the clients' move to the standby.
-    out.watch_ends = !scenario.no_ends && !scenario.standby;
+    // A pending query would delay the clients' move to another cluster.
+    out.watch_ends = !scenario.no_ends && !scenario.replaces_cluster();
     out.removal = scenario.retention > 0;
     // Otherwise clients take up to ten seconds to reconnect after all brokers were down.
     out.set = {"reconnect.backoff.max.ms=1000"};
     // The lost cluster's members are destroyed only when their commits expire, after a session.
-    if (scenario.standby) out.set.emplace_back("session.timeout.ms=6000");
+    if (scenario.replaces_cluster()) out.set.emplace_back("session.timeout.ms=6000");
     out.verbose = false;
     return out;
 }
@@ -157,8 +178,9 @@ base::Status check_native_client(const Scenario& scenario, bool starts_brokers) 
             "--client native or python is possible only with brokers that the lab starts: Moldau's "
             "own "
             "client connects to controller listeners, and others don't tell where theirs are");
-    if (scenario.standby)
-        return base::invalid("--client native or python is not possible with `standby`");
+    if (scenario.replaces_cluster())
+        return base::invalid(
+            "--client native or python is not possible with `standby` or `restore the cluster`");
     if (!scenario.acks_all)
         return base::invalid(
             "--client native or python is not possible with `acks 1`: Moldau's own client waits "

@@ -21,6 +21,8 @@ LocalCluster::Setup brokers_for(const Scenario&, uint64_t seed);
 /// `is_external` overrides cluster defaults that could delete records.
 std::vector<cli::NewTopic> topics_for(const Scenario&, const std::string& first, bool is_external);
 
+bool is_tiered(const cli::NewTopic&);
+
 /// The client options that the scenario specifies.
 load::Options load_for(const Scenario&, const std::string& first_topic);
 

@@ -53,6 +53,12 @@ TEST(SetupTest, BrokersDependOnDnsOnlyInScenariosThatSlowIt) {
     EXPECT_TRUE(brokers_for(scenario_with("slow the dns of all to 10s"), 0).dns_faults);
 }
 
+TEST(SetupTest, ABucketTiersTheTopicsThatAreNotCompacted) {
+    for (const cli::NewTopic& one : topics_for(scenario_with("bucket\ntransactions"), "t", false))
+        EXPECT_EQ(is_tiered(one), one.name != "t-keys") << one.name;
+    EXPECT_FALSE(is_tiered(topics_for(scenario_with("transactions"), "t", false).at(0)));
+}
+
 TEST(SetupTest, TopicsInheritADefaultThatAMistakeCouldLower) {
     const auto own_min_isr = Contains(testing::Key("min.insync.replicas"));
     EXPECT_THAT(first_configs("kill broker 1\n", false), own_min_isr);

@@ -77,7 +77,7 @@ Measured measured(const Expectation& expectation, const Run& run) {
             if (run.lost < 0) return {-1, "not all records could be read"};
             return measured_count(static_cast<uint64_t>(run.lost));
         case Measure::not_copied:
-            if (run.not_copied < 0) return {-1, "there was no failover"};
+            if (run.not_copied < 0) return {-1, "there was no failover or restore"};
             return measured_count(static_cast<uint64_t>(run.not_copied));
         case Measure::anomalies:
             return measured_count(run.anomaly_count);

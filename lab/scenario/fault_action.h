@@ -40,11 +40,14 @@ enum class FaultAction : uint8_t {
     slow_dns,         // each lookup of a name takes seconds; 0 resets it
     send_bulk,
     send_imitations,
-    add,           // started with a blank disk, as a new member of the cluster
-    remove,        // a clean shutdown for good; its disk is deleted
-    destroy,       // killed for good, losing all data
-    misconfigure,  // restarted with an option that the other brokers don't have
-    reconfigure,   // killed, and given its former options
+    disconnect_bucket,  // every request to the object store fails
+    connect_bucket,
+    back_up_cluster,  // into the bucket
+    add,              // started with a blank disk, as a new member of the cluster
+    remove,           // a clean shutdown for good; its disk is deleted
+    destroy,          // killed for good, losing all data
+    misconfigure,     // restarted with an option that the other brokers don't have
+    reconfigure,      // killed, and given its former options
     // Commands of `moldau broker`, which the cluster may refuse:
     drain,
     undrain,
@@ -66,7 +69,7 @@ enum class Damage : uint8_t {
 };
 
 /// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
-inline constexpr std::array<std::string_view, 42> action_names{
+inline constexpr std::array<std::string_view, 45> action_names{
     "start",
     "stop",
     "kill",
@@ -99,6 +102,9 @@ inline constexpr std::array<std::string_view, 42> action_names{
     "slow-dns",
     "send-bulk",
     "send-imitations",
+    "disconnect-bucket",
+    "connect-bucket",
+    "back-up-cluster",
     "add",
     "remove",
     "destroy",

@@ -118,6 +118,7 @@ class Parser {
     base::Status details(Words& words, Instruction& to) const;
     base::Status check_resize(const Instruction&) const;
     base::Status check_failover() const;
+    base::Status check_restore() const;
     base::Status expectation(Words& words);
     base::Status reconcile_settings();
 
@@ -234,7 +235,10 @@ base::Status Parser::instruction(Words& words, Instruction one) {
 }
 
 base::Status Parser::details(Words& words, Instruction& to) const {
-    if (to.verb == Verb::heal) return base::ok();
+    if (needs_bucket(to.verb) && !out_.bucket)
+        return base::invalid("`" + words.taken() + "` needs `bucket` before the first step");
+    if (to.verb == Verb::heal || to.verb == Verb::back_up_cluster) return base::ok();
+    if (to.verb == Verb::restore_cluster) return check_restore();
     if (to.verb == Verb::fail_over) return check_failover();
     if (to.verb == Verb::load) {
         ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
@@ -247,9 +251,10 @@ base::Status Parser::details(Words& words, Instruction& to) const {
         }
         return base::ok();
     }
-    if (to.verb == Verb::send_bulk || to.verb == Verb::send_imitations) {
+    if (to.verb == Verb::send_bulk || to.verb == Verb::send_imitations ||
+        to.verb == Verb::disconnect_bucket) {
         to.selector.kind = BrokerSelector::Kind::all;
-        if (to.verb == Verb::send_imitations) return base::ok();
+        if (to.verb != Verb::send_bulk) return base::ok();
         ASSIGN_OR_RETURN(to.megabytes, parse_megabytes(words, "mb"));
         return base::ok();
     }
@@ -308,8 +313,16 @@ base::Status Parser::check_resize(const Instruction& step) const {
 
 base::Status Parser::check_failover() const {
     if (!out_.standby) return base::invalid("`fail over` needs `standby` before the first step");
-    if (std::ranges::count(out_.instructions, Verb::fail_over, &Instruction::verb) > 0)
+    if (out_.has(Verb::fail_over))
         return base::invalid("there is only one standby, and it has taken over already");
+    return base::ok();
+}
+
+base::Status Parser::check_restore() const {
+    if (!out_.has(Verb::back_up_cluster))
+        return base::invalid("there is no backup to restore: say `back up the cluster` first");
+    if (out_.has(Verb::restore_cluster))
+        return base::invalid("the cluster can be restored only once");
     return base::ok();
 }
 
@@ -353,11 +366,14 @@ base::Status Parser::reconcile_settings() {
         return base::invalid("a min isr of " + std::to_string(out_.min_isr) +
                              " needs as many replicas, not " + std::to_string(out_.replicas));
     if (out_.transactions && !out_.acks_all) return base::invalid("`transactions` need `acks all`");
-    if (out_.standby && (out_.transactions || out_.churn || out_.all_group_types || out_.secure ||
-                         out_.uses_balancer()))
+    if (out_.backups && !out_.bucket) return base::invalid("`backups` need `bucket`");
+    if (out_.standby && out_.bucket)
+        return base::invalid("`standby` can't be combined with `bucket`");
+    if (out_.replaces_cluster() && (out_.transactions || out_.churn || out_.all_group_types ||
+                                    out_.secure || out_.uses_balancer()))
         return base::invalid(
-            "`standby` can't be combined with `transactions`, `churn`, `all group types`, `secure` "
-            "or steps of the balancer");
+            "`standby` and `restore the cluster` can't be combined with `transactions`, `churn`, "
+            "`all group types`, `secure` or steps of the balancer");
     if (out_.instructions.empty())
         return base::invalid("nothing is done here yet; begin with `load 10s`");
     return base::ok();
@@ -398,6 +414,10 @@ bool Scenario::uses_balancer() const {
     return std::ranges::any_of(instructions, [](const Instruction& one) {
         return changes_brokers(one.verb) || one.verb >= Verb::wait_moving;
     });
+}
+
+bool Scenario::has(Verb verb) const {
+    return std::ranges::count(instructions, verb, &Instruction::verb) > 0;
 }
 
 base::Result<Scenario> parse_scenario(std::string_view name, std::string_view text) {

@@ -17,16 +17,17 @@ namespace {
 
 /// The requirements for picking a fault at random. They are not checked for a fault that the user
 /// names.
-enum Need : uint8_t {
+enum Need : uint16_t {
     nothing = 0,
-    own_brokers = 1,     // the lab starts the brokers
-    own_network = 2,     // packets can be dropped
-    other_replicas = 4,  // each partition has more than one replica
-    all_records = 8,     // retention removes none
-    pauses = 16,         // the platform can pause brokers
-    controllers = 32,    // controllers are also brokers
-    majority = 64,       // without any one broker, the others have a quorum and all records
-    all_zones = 128,     // each zone has a broker, so none is lost with an added one
+    own_brokers = 1,         // the lab starts the brokers
+    own_network = 2,         // packets can be dropped
+    other_replicas = 4,      // each partition has more than one replica
+    all_records = 8,         // retention removes none
+    pauses = 16,             // the platform can pause brokers
+    controllers = 32,        // controllers are also brokers
+    majority = 64,           // without any one broker, the others have a quorum and all records
+    all_zones = 128,         // each zone has a broker, so none is lost with an added one
+    lasting_segments = 256,  // closed segments stay on disk
 };
 
 struct FaultRecipe {
@@ -91,7 +92,8 @@ constexpr std::array known_faults{
     FaultRecipe{"lose-power-of-all", "slow the disk of all to 1500ms\nload 2s\nlose power of all",
                 own_brokers, true, true},
     FaultRecipe{"lose-disk", "lose the disk of WHO", own_brokers | other_replicas},
-    FaultRecipe{"damage-log", "damage a log of WHO", own_brokers | other_replicas | all_records},
+    FaultRecipe{"damage-log", "damage a log of WHO",
+                own_brokers | other_replicas | all_records | lasting_segments},
     FaultRecipe{"damage-metadata", "damage the metadata of WHO", own_brokers | other_replicas},
     FaultRecipe{"fill-metadata", "fill the metadata disk of WHO\nload 3s", own_brokers},
     FaultRecipe{"clock-ahead", "set ahead the clock of WHO by 240h\nload 3s",
@@ -134,6 +136,10 @@ constexpr const char* quick_balancer =
     "option balancer.settle.ms=1000\n"
     "option balancer.broker.failure.timeout.ms=4000\n"
     "option balancer.throttle.bytes.per.second=2000000\n";
+/// Precedes every third fault, whose heal ends it. Uploads must have resumed since the last outage.
+constexpr const char* bucket_outage =
+    "wait until tiered, at most 7m\ndisconnect the bucket\nwait until it shows\n";
+constexpr size_t faults_per_bucket_outage = 3;
 constexpr std::string_view any_fault = "random";
 constexpr std::array<const char*, 3> selectors_to_hit{"the leader", "a follower", "the controller"};
 
@@ -156,6 +162,7 @@ unsigned unmet_needs(const RandomScenarioOptions& options, const Scenario& setti
         out |= majority;
     if (settings.brokers < 3) out |= all_zones;
     if (settings.retention > 0) out |= all_records;
+    if (settings.bucket) out |= lasting_segments;
     if (!options.pauses) out |= pauses;
     if (!options.controller_is_broker) out |= controllers;
     return out;
@@ -231,6 +238,7 @@ base::Result<std::string> random_scenario(const RandomScenarioOptions& options) 
         std::string lines = lines_of(slot.fault, options, settings.brokers, random);
         if (pause_kinds() % 2 == 0 && !options.is_external)
             absl::StrReplaceAll({{"\npause ", "\nfreeze the machine of "}}, &lines);
+        if (settings.bucket && i % faults_per_bucket_outage == 0) lines.insert(0, bucket_outage);
         if (slot.is_possible) out += lines;
     }
     return out + "load 2s\nexpect lost = 0\n";

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/str_replace.h"
 #include "lab/faults/fault_table.h"
 #include "lab/scenario/scenario.h"
 
@@ -70,6 +71,19 @@ TEST(RandomScenarioTest, OmittingAnUnsupportedFaultChangesNothingElse) {
 
     elsewhere = {.faults = {"random"}, .minutes = 10, .is_external = true, .pauses = false};
     EXPECT_THAT(generate(elsewhere), Not(HasSubstr("pause")));
+}
+
+TEST(RandomScenarioTest, ABucketAddsOutagesAndChangesNothingElse) {
+    RandomScenarioOptions options{.faults = {"kill", "cut"}, .minutes = 1, .seed = 5};
+    const std::string without = generate(options);
+    options.settings = {"bucket"};
+    const std::string with = generate(options);
+    const std::string outage =
+        "wait until tiered, at most 7m\ndisconnect the bucket\nwait until it shows\n";
+    EXPECT_THAT(with, HasSubstr(outage));
+    EXPECT_EQ(absl::StrReplaceAll(with, {{outage, ""}, {"bucket\n", ""}}), without);
+    EXPECT_THAT(generate({.faults = {"random"}, .settings = {"bucket"}}),
+                Not(HasSubstr("damage a log")));
 }
 
 TEST(RandomScenarioTest, DedicatedControllersAreSpared) {

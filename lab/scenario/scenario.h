@@ -57,26 +57,30 @@ enum class Verb : uint8_t {
     slow_dns,         // each lookup of a name takes `seconds`
     send_bulk,        // `megabytes` at once
     send_imitations,  // of journal frames, until they fill the journal
-    misconfigure,     // restarted with `option`
-    drain,            // this and the next four run a command of `moldau broker`
+    disconnect_bucket,
+    misconfigure,  // restarted with `option`
+    drain,         // this and the next four run a command of `moldau broker`
     undrain,
     decommission,
     cancel_decommission,
     unregister,
-    add,             // new brokers, which don't vote
-    begin_removing,  // marks brokers as leaving
-    remove,          // the same; then waits until they are empty, and stops them
-    destroy,         // killed for good, with its disk
-    start,           // starts a broker that is down; other faults stay active
-    reassign,        // moves a partition off the broker, and back with the broker as leader
-    heal,            // undoes all faults so far: starts, resumes, joins, frees
-    fail_over,       // the standby replaces the cluster, and all clients restart there
-    wait_in_sync,    // until all replicas are in sync, for at most `seconds`
-    wait_leaders,    // until every partition has a leader
-    wait_progress,   // until every partition acknowledges records
-    wait_effects,    // until every fault so far has taken effect
-    wait_moving,     // until the balancer moves replicas, or has none left to move
-    wait_balanced,   // until it has none left to move, and all replicas are in sync
+    add,              // new brokers, which don't vote
+    begin_removing,   // marks brokers as leaving
+    remove,           // the same; then waits until they are empty, and stops them
+    destroy,          // killed for good, with its disk
+    start,            // starts a broker that is down; other faults stay active
+    reassign,         // moves a partition off the broker, and back with the broker as leader
+    heal,             // undoes all faults so far: starts, resumes, joins, frees
+    fail_over,        // the standby replaces the cluster, and all clients restart there
+    restore_cluster,  // from the latest backup, and all clients restart
+    back_up_cluster,
+    wait_in_sync,   // until all replicas are in sync, for at most `seconds`
+    wait_leaders,   // until every partition has a leader
+    wait_progress,  // until every partition acknowledges records
+    wait_effects,   // until every fault so far has taken effect
+    wait_tiered,    // until the records so far are only in the bucket
+    wait_moving,    // until the balancer moves replicas, or has none left to move
+    wait_balanced,  // until it has none left to move, and all replicas are in sync
 };
 
 /// Whether the verb adds brokers to the cluster, or takes them out of it.
@@ -88,6 +92,11 @@ constexpr bool is_pause(Verb verb) { return verb == Verb::pause || verb == Verb:
 /// Whether the verb is an operator's command, which `heal` does not undo.
 constexpr bool is_runbook_step(Verb verb) {
     return verb >= Verb::drain && verb <= Verb::unregister;
+}
+
+constexpr bool needs_bucket(Verb verb) {
+    return verb == Verb::disconnect_bucket || verb == Verb::restore_cluster ||
+           verb == Verb::back_up_cluster || verb == Verb::wait_tiered;
 }
 
 /// A verb's phrase in a scenario and, for a fault, the action that it performs.
@@ -151,6 +160,8 @@ struct Scenario {
     bool imitations = false;  // values look like journal frames, record batches and index heads
     bool standby = false;     // a second cluster copies the first through a link
     int retention = 0;        // bytes that a partition keeps; 0: all
+    /// The load's topics are tiered; the cluster takes a backup every few seconds.
+    bool bucket = false, backups = false;
     /// If the lab starts the cluster: clients log in over TLS; key=value options for every broker.
     bool secure = false;
     std::vector<std::string> options;
@@ -166,6 +177,9 @@ struct Scenario {
     int max_brokers() const;
     /// Whether it changes the brokers, or waits for the balancer.
     bool uses_balancer() const;
+    bool has(Verb) const;
+    /// Whether its clients move to another cluster: a standby, or a restored one.
+    bool replaces_cluster() const { return standby || has(Verb::restore_cluster); }
 };
 
 /// Parses a scenario. Each error names its line and what is valid there. See docs/lab.md.

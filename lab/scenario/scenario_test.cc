@@ -231,7 +231,7 @@ TEST(Scenario, RejectsChangesOfVoters) {
 }
 
 TEST(Scenario, TheBuiltInScenariosAreValid) {
-    EXPECT_EQ(ready_scenarios().size(), 22U);
+    EXPECT_EQ(ready_scenarios().size(), 24U);
     for (const ReadyScenario& ready : ready_scenarios()) {
         const Scenario s = parsed(ready.text);
         EXPECT_TRUE(ready.text.starts_with("# ")) << ready.name;
@@ -295,6 +295,22 @@ TEST(Scenario, FailsOverOnceAndOnlyToAStandby) {
     EXPECT_THAT(parse_error("kill all\nfail over"), HasSubstr("needs `standby`"));
     EXPECT_THAT(parse_error("standby\nfail over\nfail over"), HasSubstr("only one standby"));
     EXPECT_THAT(parse_error("standby\ntransactions\nload 1s"), HasSubstr("can't be combined"));
+}
+
+TEST(Scenario, StepsOfTheBucketNeedOne) {
+    EXPECT_TRUE(parsed("bucket\ndisconnect the bucket\nwait until tiered, at most 5s").bucket);
+    for (const char* step :
+         {"disconnect the bucket", "wait until tiered", "back up the cluster", "backups\nload 1s"})
+        EXPECT_THAT(parse_error(step), HasSubstr("`bucket`"));
+    EXPECT_FALSE(parsed("bucket\nwait until tiered").uses_balancer());
+}
+
+TEST(Scenario, RestoresOnceAndOnlyAfterABackup) {
+    const std::string steps = "bucket\nback up the cluster\nrestore the cluster\n";
+    EXPECT_TRUE(parsed(steps).replaces_cluster());
+    EXPECT_THAT(parse_error("bucket\nrestore the cluster"), HasSubstr("no backup"));
+    EXPECT_THAT(parse_error(steps + "restore the cluster"), HasSubstr("only once"));
+    EXPECT_THAT(parse_error("transactions\n" + steps), HasSubstr("can't be combined"));
 }
 
 TEST(Expectations, AnUnmeasuredExpectationIsMissed) {

@@ -35,6 +35,8 @@ inline constexpr std::array switches{
     Phrase<bool Scenario::*>{"all group types", &Scenario::all_group_types},
     Phrase<bool Scenario::*>{"secure", &Scenario::secure},
     Phrase<bool Scenario::*>{"standby", &Scenario::standby},
+    Phrase<bool Scenario::*>{"bucket", &Scenario::bucket},
+    Phrase<bool Scenario::*>{"backups", &Scenario::backups},
 };
 inline constexpr std::array acks{Phrase<bool>{"all", true}, Phrase<bool>{"1", false}};
 
@@ -86,6 +88,8 @@ inline constexpr std::array verbs{
     VerbInfo{"send bulk of", Verb::send_bulk, FaultAction::send_bulk, "sent a bulk to "},
     VerbInfo{"send imitations", Verb::send_imitations, FaultAction::send_imitations,
              "sent imitations to "},
+    VerbInfo{"disconnect bucket", Verb::disconnect_bucket, FaultAction::disconnect_bucket,
+             "disconnected the bucket from "},
     VerbInfo{"misconfigure", Verb::misconfigure, FaultAction::misconfigure, "misconfigured "},
     VerbInfo{"drain", Verb::drain, FaultAction::drain, "asked to drain "},
     VerbInfo{"undrain", Verb::undrain, FaultAction::undrain, "asked to undrain "},
@@ -102,10 +106,13 @@ inline constexpr std::array verbs{
     VerbInfo{"reassign partition of", Verb::reassign},
     VerbInfo{"heal", Verb::heal},
     VerbInfo{"fail over", Verb::fail_over},
+    VerbInfo{"restore cluster", Verb::restore_cluster},
+    VerbInfo{"back up cluster", Verb::back_up_cluster},
     VerbInfo{"wait until in sync", Verb::wait_in_sync},
     VerbInfo{"wait until led", Verb::wait_leaders},
     VerbInfo{"wait until flowing", Verb::wait_progress},
     VerbInfo{"wait until it shows", Verb::wait_effects},
+    VerbInfo{"wait until tiered", Verb::wait_tiered},
     VerbInfo{"wait until moving", Verb::wait_moving},
     VerbInfo{"wait until balanced", Verb::wait_balanced},
 };

@@ -12,8 +12,11 @@ WHOLE = "MOLDAU_WHOLE_SCENARIOS" in os.environ
 LONG = {"controller-disk-hangs", "follower-disk-hangs", "leader-cut-from-followers", "overloaded", "planned-moves"}
 LOCAL = [path for path in READY if WHOLE or path.stem not in LONG]
 NO_TRANSACTIONS = "`transactions` and `churn` are possible only with brokers that the lab starts"
+NO_BUCKET = "`bucket` is possible only with brokers that the lab starts"
 # The lab's error for each scenario that it can't run in containers or pods.
-REFUSED = {"broker-gone-for-good": "destroy is possible only with brokers that the lab starts",
+REFUSED = {"all-disks-lost": NO_BUCKET,
+           "broker-gone-for-good": "destroy is possible only with brokers that the lab starts",
+           "bucket-down": NO_BUCKET,
            "cluster-lost": "`standby` is possible only with brokers that the lab starts",
            "controller-disk-hangs": NO_TRANSACTIONS,
            "disk-full": "fill-disk is not possible here, because",

@@ -47,6 +47,12 @@ def test_a_secure_cluster_recovers_as_well(tmp_path):
     assert report["anomalies"] == []
 
 
+def test_tiered_topics_and_backups_survive_a_kill_while_the_bucket_is_down(tmp_path):
+    code, report = chaos(tmp_path, "--minutes", 0, "--seed", SEED, "--bucket", "--partitions", 2, "--faults", "Kill")
+    assert code == GOOD, f"MOLDAU_SEED={SEED}"
+    assert len(report["faults"]) == 2 and report["faults"][0]["fault"] == "disconnect the bucket"
+
+
 def test_with_acks_1_a_power_loss_loses_records_and_that_is_found(tmp_path):
     code, report = chaos(tmp_path, "--minutes", 0.1, "--seed", 1, "--acks", 1, "--no-churn",
                          "--faults", "PowerLossOfAll")

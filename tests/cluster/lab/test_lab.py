@@ -64,6 +64,16 @@ def test_nothing_is_lost(lab, tmp_path, path):
     assert report["verdict"] == "kept"
     assert (tmp_path / "report/report.html").stat().st_size > 1000
     assert not list((tmp_path / "tmp").iterdir())
+    if path.stem == "all-disks-lost":
+        assert report["restored"] and report["not_copied"] > 0
+        assert "which were newer than the backup" in result.out
+
+
+def test_a_run_that_tiers_nothing_fails(lab):
+    """So few records fill no segment."""
+    result, report = lab("bucket\nload 1s\nwait until tiered, at most 1s\n", "--rate", 20)
+    assert result.code == MISSED, result
+    assert "not all records have moved to the bucket" in report["why"]
 
 
 def test_leaders_are_balanced_after_a_failover(lab):
