@@ -47,17 +47,34 @@ class FolderStore final : public Store {
     template <class Work, class T>
     void run(Work work, Done<T> done) {
         threads_.block([this, work = std::move(work), done = std::move(done)]() mutable {
-            std::error_code error;
-            if (fs::is_directory(root_, error)) return done(work());
-            done(base::unavailable(root_.string() + " is not a folder: create or mount it"));
+            // Checked afterwards too, or objects would seem to be missing if it goes meanwhile.
+            if (const auto before = check_root(); !before.ok()) return done(before);
+            T result = work();
+            if (const auto after = check_root(); !after.ok()) return done(after);
+            done(std::move(result));
         });
+    }
+
+    base::Status check_root() const {
+        if (std::error_code error; fs::is_directory(root_, error)) return base::ok();
+        return base::unavailable(root_.string() + " is not a folder: create or mount it");
+    }
+
+    /// Never the root itself.
+    base::Status create_folders(const fs::path& key) const {
+        fs::path path = root_;
+        std::error_code error;
+        for (const fs::path& name : key.parent_path())
+            if (fs::create_directory(path /= name, error); error) return status_of(error, path);
+        return base::ok();
     }
 
     base::Status write(const std::string& key, base::View body, Put how) const {
         const fs::path path = root_ / key;
         absl::BitGen random;
         const fs::path temporary = absl::StrCat(path.string(), ".", absl::Hex(random()), ".tmp");
-        base::Status status = write_synced(temporary, body);
+        base::Status status = create_folders(key);
+        if (status.ok()) status = write_synced(temporary, body);
         std::error_code error;
         if (status.ok()) {
             if (how == Put::always) fs::rename(temporary, path, error);
@@ -69,7 +86,6 @@ class FolderStore final : public Store {
     }
 
     base::Status write_synced(const fs::path& path, base::View body) const {
-        RETURN_IF_ERROR(disk_->make_directories(path.parent_path()));
         ASSIGN_OR_RETURN(const auto file, disk_->open(path, Open::create_new));
         RETURN_IF_ERROR(file->append({&body, 1}));
         return file->sync();
