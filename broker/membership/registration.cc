@@ -25,6 +25,12 @@ bool is_final(ErrorCode code) {
            code == ErrorCode::inconsistent_cluster_id;
 }
 
+std::string rejection_text(ErrorCode code) {
+    if (code != ErrorCode::log_dir_not_found) return std::string(kafka::name(code));
+    return "this node was not restored with its cluster, and no other has some of its partitions\n"
+           "Empty its directories, and run 'moldau restore node' here.";
+}
+
 }  // namespace
 
 Registration::Registration(io::Shard& home, ControllerLink& link, milliseconds heartbeat)
@@ -72,7 +78,7 @@ void Registration::registered(
     const bool another = code == ErrorCode::duplicate_broker_registration;
     const bool passes =
         out ? another && io::monotonic_clock() < give_up_at_ : !is_final(out.error().code);
-    const std::string why = out ? std::string(kafka::name(code)) : out.error().message;
+    const std::string why = out ? rejection_text(code) : out.error().message;
     if (passes || !on_registered_)
         return retry_registration(
             another ? "the session of an earlier process with this id has not ended yet" : why);

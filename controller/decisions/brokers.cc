@@ -118,11 +118,9 @@ std::optional<Error> missed_restore(const metadata::Image& image, const Broker& 
     for (const auto& [name, topic] : image.topics())
         for (const auto& p : topic->partitions)
             if (metadata::last_complete_replicas(*p) == BrokerIds{broker.id})
-                return Error{ErrorCode::invalid_request,
-                             "broker " + std::to_string(broker.id.value) +
-                                 " was not restored, and no other has " + name + "-" +
-                                 std::to_string(p->index) +
-                                 ". Empty its directories, and run 'moldau restore node' there"};
+                return Error{ErrorCode::log_dir_not_found,
+                             "it was not restored, and no other broker has " + name + "-" +
+                                 std::to_string(p->index)};
     return std::nullopt;
 }
 

@@ -265,7 +265,8 @@ Decided<kafka::BrokerRegistrationResponse> decide(Service::Core& core,
                                    core.next_index(), another_alive);
     if (!outcome) {
         // The response has no room for it, and the broker stops.
-        if (outcome.error().code == ErrorCode::unsupported_version)
+        if (outcome.error().code == ErrorCode::unsupported_version ||
+            outcome.error().code == ErrorCode::log_dir_not_found)
             spdlog::warn("rejected registration of broker {}: {}", id.value,
                          outcome.error().message);
         out.response.error_code = outcome.error().code;
