@@ -81,7 +81,9 @@ bool belongs_to_old_nodes(const Record& record) {
     const bool is_broker_config =
         record.has_config() && record.config().resource_type() == metadata::v1::RESOURCE_BROKER &&
         !record.config().resource_name().empty();
-    return is_broker_config || record.has_register_broker() || record.has_tier() ||
+    const bool is_throttle =
+        record.has_config() && record.config().name().ends_with(".throttled.replicas");
+    return is_broker_config || is_throttle || record.has_register_broker() || record.has_tier() ||
            record.has_tier_removal();
 }
 

@@ -26,6 +26,8 @@ namespace {
 constexpr std::chrono::seconds kScheduleTick{1};
 constexpr base::InstantMs kListBackupsEveryMs = 60'000;
 constexpr base::Backoff kListBackupsBackoff{1000, kListBackupsEveryMs};
+/// Otherwise each backup of a busy cluster could take longer than the one before.
+constexpr base::InstantMs kMaxBackupYieldMs = 120'000;
 constexpr base::Backoff kScheduleBackoff{2000, 300'000};
 
 class NodeBackups final : public Backups {
@@ -181,6 +183,7 @@ class NodeBackups final : public Backups {
     }
 
     base::Result<int64_t> take_backup(bool full) {
+        cluster_.yield_until(cluster_.now() + kMaxBackupYieldMs);
         const auto manifest = writer_.create(full);
         if (!manifest.ok()) {
             RETURN_IF_ERROR(cluster_.sleep({}));

@@ -115,7 +115,7 @@ base::Result<base::Bytes> HomeCluster::fetch(const metadata::Topic& topic,
     request.topics.push_back({topic.name, topic.id, {partition}});
     auto batches =
         send<base::Bytes, kafka::FetchResponse>(p.leader, std::move(request), &fetched_batches);
-    if (batches.ok()) {
+    if (batches.ok() && now() < yields_until_) {
         const base::InstantMs due = services_.partitions.background().spend(batches->size(), now());
         RETURN_IF_ERROR(sleep(std::chrono::milliseconds(due - now())));
     }

@@ -1,4 +1,5 @@
 #pragma once
+#include <atomic>
 #include <memory>
 
 #include "absl/synchronization/notification.h"
@@ -8,8 +9,7 @@
 
 namespace broker {
 
-/// This broker's cluster, reached through an in-process client on the first shard. Fetches yield to
-/// this broker's produces.
+/// This broker's cluster, reached through an in-process client on the first shard.
 class HomeCluster final : public backup::Cluster {
   public:
     HomeCluster(Services&, Local& first);
@@ -25,6 +25,8 @@ class HomeCluster final : public backup::Cluster {
 
     /// As this broker knows it now.
     metadata::ImagePtr image() const;
+    /// Fetches yield to this broker's produces until then.
+    void yield_until(base::InstantMs end) { yields_until_ = end; }
     /// Has the other active brokers list the backups again, and waits for them.
     void announce_backup();
     /// Ends the calls in progress, and fails later ones. Not from a shard.
@@ -40,6 +42,7 @@ class HomeCluster final : public backup::Cluster {
     KafkaClient client_;
     std::shared_ptr<BrokerConnections> connections_;  // on the first shard; null once stopped
     absl::Notification stopped_;
+    std::atomic<base::InstantMs> yields_until_ = 0;
 };
 
 }  // namespace broker

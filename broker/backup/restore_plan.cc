@@ -9,6 +9,7 @@
 #include "broker/replicas/assignments.h"
 #include "config/view.h"
 #include "io/posix_disk.h"
+#include "metadata/broker_flags.h"
 #include "metadata/tier.h"
 #include "security/rights/acls.h"
 #include "spdlog/fmt/fmt.h"
@@ -17,15 +18,22 @@ namespace broker {
 
 namespace {
 
+std::string without_last_slash(std::string url) {
+    while (url.ends_with('/')) url.pop_back();
+    return url;
+}
+
 std::string own_bucket_url(const Settings& settings) {
-    return config::ConfigView(settings.static_configs).broker_string(config::bucket_url);
+    return without_last_slash(
+        config::ConfigView(settings.static_configs).broker_string(config::bucket_url));
 }
 
 std::vector<base::BrokerId> default_brokers(const Settings& settings,
                                             const metadata::Image& backed_up) {
     if (settings.cluster.voters.empty()) return {settings.id};
     std::vector<base::BrokerId> ids;
-    for (const auto& [id, broker] : backed_up.brokers()) ids.push_back(id);
+    for (const auto& [id, broker] : backed_up.brokers())
+        if (!metadata::has_left(backed_up, id)) ids.push_back(id);
     return ids;
 }
 
@@ -50,7 +58,7 @@ base::Status check_target(const Settings& settings, const RestorePlan& plan,
         return base::precondition(
             "a restored cluster has a new id\nRemove cluster.id, or set it to " +
             plan.target.cluster_id);
-    if (own_bucket_url(settings) == source_url)
+    if (own_bucket_url(settings) == without_last_slash(source_url))
         return base::precondition(
             "bucket.url is the backup's, which a restore never changes\nGive the restored cluster "
             "another prefix or folder.");
@@ -114,12 +122,16 @@ base::Status choose_log_dirs(const Settings& settings, RestorePlan& plan) {
     return base::ok();
 }
 
-void add_restore_warnings(RestorePlan& plan) {
+void add_restore_warnings(const Settings& settings, RestorePlan& plan) {
     const metadata::Image& image = *plan.image;
     if (image.had_users() || !image.scram_users().empty() || !image.acls()->matching({}).empty())
         plan.warnings.emplace_back(
             "users, passwords, tokens and ACLs are as they were then: revoke again what was "
             "revoked since");
+    if (!settings.authorizer && !image.acls()->matching({}).empty())
+        plan.warnings.emplace_back(
+            "the backup has ACLs, but this node has no authorizer.class.name, so it allows "
+            "everything");
     if (!image.links().empty())
         plan.warnings.emplace_back(
             "links are paused, and need the old cluster's link secret: moldau link resume NAME");
@@ -157,7 +169,7 @@ base::Result<std::unique_ptr<RestorePlan>> plan_restore(const Settings& settings
     RETURN_IF_ERROR(check_target(settings, *plan, source.url()));
     RETURN_IF_ERROR(add_partitions(settings, source.objects(), *plan));
     RETURN_IF_ERROR(choose_log_dirs(settings, *plan));
-    add_restore_warnings(*plan);
+    add_restore_warnings(settings, *plan);
     return plan;
 }
 

@@ -80,8 +80,8 @@ base::Status set_final_options(const NewTopic& topic, const Common& common) {
 
 base::Result<TopicRestore> TopicRestore::plan(backup::Objects& objects,
                                               const backup::Manifest& manifest, KafkaClient& client,
-                                              const std::string& name,
-                                              const std::string& new_name) {
+                                              const std::string& name, const std::string& new_name,
+                                              const std::vector<std::string>& overrides) {
     ASSIGN_OR_RETURN(const auto image, backup::read_image(objects, manifest));
     const auto* entry = backup::find_topic(manifest, name);
     const auto old = image->topic(name);
@@ -95,7 +95,8 @@ base::Result<TopicRestore> TopicRestore::plan(backup::Objects& objects,
                      client.retry([&] { return client.metadata(std::vector{new_name}); }));
     if (metadata.topics.size() == 1 && metadata.topics.front().error_code == kafka::ErrorCode::none)
         return base::already_exists("topic '" + new_name +
-                                    "' exists\nChoose another name with --as.");
+                                    "' exists\nChoose another name with --as. Or delete it, if it "
+                                    "is left from a restore that was interrupted.");
     const size_t replicas =
         std::min(old->partitions.front()->max_min_isr(), metadata.brokers.size());
     TopicRestore out{.index = {},
@@ -104,8 +105,10 @@ base::Result<TopicRestore> TopicRestore::plan(backup::Objects& objects,
     ASSIGN_OR_RETURN(out.index, backup::read_index(objects, *entry));
     config::Configs options = *old->configs;
     options["retention.ms"] = "-1";
-    for (const auto& option : options)
-        if (applies_to_new_topic(option.first)) out.topic.configs.emplace_back(option);
+    std::erase_if(options, [](const auto& option) { return !applies_to_new_topic(option.first); });
+    ASSIGN_OR_RETURN(const auto pairs, parse_config_pairs(overrides));
+    for (const auto& [option, value] : pairs) options[option] = value;
+    out.topic.configs.assign(options.begin(), options.end());
     return out;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "backup/reader.h"
 #include "cli/cluster/topics.h"
@@ -13,9 +14,11 @@ struct TopicRestore {
     uint64_t bytes = 0;
     NewTopic topic;  // with the options that it has in the end
 
-    /// Fails if the backup lacks `name`, or the cluster has `new_name`. Changes nothing.
+    /// Fails if the backup lacks `name`, or the cluster has `new_name`. `overrides` are topic
+    /// options, as KEY=VALUE. Changes nothing.
     static base::Result<TopicRestore> plan(backup::Objects&, const backup::Manifest&, KafkaClient&,
-                                           const std::string& name, const std::string& new_name);
+                                           const std::string& name, const std::string& new_name,
+                                           const std::vector<std::string>& overrides);
     /// Returns the number of records.
     base::Result<int64_t> run(backup::Objects&, const Common&, const backup::OnBytes&) const;
 };

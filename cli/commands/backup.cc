@@ -99,7 +99,9 @@ struct BackupList {
 
     base::Result<std::vector<kafka::BackupSummary>> from_bucket() const {
         ASSIGN_OR_RETURN(const auto bucket, choice.open());
-        return backup::read_summaries(bucket->objects());
+        ASSIGN_OR_RETURN(auto backups, backup::read_summaries(bucket->objects()));
+        if (backups.empty()) print_note("there is no backup in " + bucket->url());
+        return backups;
     }
 
     base::Result<std::vector<kafka::BackupSummary>> from_cluster() const {
@@ -157,6 +159,8 @@ void add_backup(CLI::App& app, Chosen& chosen) {
     auto [create, create_options] = add_client_command<BackupCreate>(
         *group, chosen, "create",
         "Take a backup, and wait for it; it goes on if this is interrupted");
+    create->get_option("--timeout")
+        ->description("Seconds without a response until it gives up with exit code 4");
     create->add_flag("--full", create_options->full,
                      "Copy all records again, and share nothing with earlier backups");
 

@@ -127,18 +127,19 @@ struct RestoreNode : RestoreCommand {
 struct RestoreTopic : RestoreCommand {
     std::string name;
     std::string new_name;
+    std::vector<std::string> options;
 
     base::Status run() const {
         ASSIGN_OR_RETURN(const auto source, choice.open());
         ASSIGN_OR_RETURN(const auto manifest, choice.find(*source));
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(const auto plan,
-                         TopicRestore::plan(source->objects(), manifest, client, name, new_name));
-        const std::string text =
-            "new topic " + displayable(new_name) + " with " +
-            counted(plan.topic.partitions, "partition") +
-            " and retention.ms=-1 gets the committed records of " + displayable(name) + ", " +
-            bytes_text(static_cast<int64_t>(plan.bytes)) + ", at new offsets\n";
+        ASSIGN_OR_RETURN(const auto plan, TopicRestore::plan(source->objects(), manifest, client,
+                                                             name, new_name, options));
+        const std::string text = "new topic " + displayable(new_name) + " with " +
+                                 counted(plan.topic.partitions, "partition") +
+                                 " gets the committed records of " + displayable(name) + ", " +
+                                 bytes_text(static_cast<int64_t>(plan.bytes)) +
+                                 ", at new offsets\n";
         ASSIGN_OR_RETURN(const bool restores, approve(manifest, text, {}));
         int64_t records = 0;
         if (restores) {
@@ -180,6 +181,9 @@ void add_restore(CLI::App& app, Chosen& chosen) {
         *group, chosen, "topic", "Copy a topic of a backup into a new topic of a running cluster");
     topic->add_option("TOPIC", topic_options->name, "Its name in the backup")->required();
     topic->add_option("--as", topic_options->new_name, "The name of the new topic")->required();
+    each_once(topic->add_option(
+        "-c,--topic-config", topic_options->options,
+        "KEY=VALUE over the old options and retention.ms=-1, any number of times"));
     topic_options->add_options(*topic);
 }
 

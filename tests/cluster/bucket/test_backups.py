@@ -64,6 +64,7 @@ def test_backups_are_incremental_and_any_can_be_restored(single, store):
     assert "An earlier one may have it" in single.offline(*restore, "events", code=ERROR).err
     single.offline(*restore, "events", "--backup", 2, "--dry-run")
     single.offline(*restore, "events", "--backup", 2)
+    assert single("topic", "describe", "events", "-o", "json").json[0]["config"]["retention.ms"]["value"] == "-1"
     assert single.consume("events") == OLD + NEW
     assert "exists" in single.offline(*restore, "events", "--backup", 1, code=ERROR).err
     assert "or earlier" in single.offline(*restore, "other", "--backup", "2d", code=ERROR).err
@@ -83,7 +84,7 @@ def test_a_restored_topic_has_its_keys_headers_timestamps_and_options(single):
     producer.produce("table", key="a", value=None)
     assert producer.flush(TIMEOUT_SECONDS) == 0
     single.back_up()
-    single.offline("restore", "topic", "table", "--as", "copy", "-b", single.addresses())
+    single.offline("restore", "topic", "table", "--as", "copy", "-c", "retention.ms=1d", "-b", single.addresses())
 
     def records(topic):
         return sorted((r.partition(), r.offset(), r.key(), r.value(), r.headers(), r.timestamp()[1])
@@ -93,7 +94,7 @@ def test_a_restored_topic_has_its_keys_headers_timestamps_and_options(single):
         return single("topic", "describe", topic, "-o", "json").json[0]["config"]
 
     assert records("copy") == records("table")
-    assert options("copy") == options("table") | {"retention.ms": {"from": "topic", "value": "-1"}}
+    assert options("copy") == options("table") | {"retention.ms": {"from": "topic", "value": "86400000"}}
 
 
 def test_damage_is_found_and_never_restored(single, store):
@@ -122,6 +123,7 @@ def test_a_restore_overwrites_nothing(single, store, tmp_path):
     single.end()
     shutil.rmtree(single.home(0) / "data")
     assert "another prefix" in single.offline("restore", "node", code=ERROR).err
+    assert "another prefix" in single.offline("restore", "node", "--set", f"bucket.url={store.path}/", code=ERROR).err
     single.configure(f"bucket.url={store.another_url('restored')}")
     wrong_key = tiered.key_setting(tmp_path / "wrong", "b")
     assert "not in bucket.key.file" in single.offline("restore", "node", "--set", wrong_key, code=ERROR).err
