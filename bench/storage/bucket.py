@@ -14,7 +14,6 @@ import os
 import pathlib
 import shutil
 import socket
-import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
