@@ -236,7 +236,7 @@ base::Status Writer::check_stored(const Manifest& manifest) {
 }
 
 base::Status Writer::commit(const Manifest& manifest) {
-    const auto put =
+    auto put =
         objects_
             .put(manifest_key(manifest.id()), serialize(manifest), Objects::Store::Put::if_absent)
             .status();

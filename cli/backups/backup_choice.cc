@@ -17,11 +17,13 @@ base::Result<int64_t> last_backup_before(broker::OpenBucket& bucket, base::Times
     ASSIGN_OR_RETURN(const auto backups, backup::read_summaries(bucket.objects()));
     // Times are shown in whole seconds.
     constexpr int64_t rounding_ms = 999;
-    for (auto one = backups.rbegin(); one != backups.rend(); ++one) {
-        if (!one->error.empty())
-            return base::precondition(
-                absl::StrCat("the time of backup ", one->id, " is unknown: ", one->error));
-        if (one->time_ms <= time_ms + rounding_ms) return one->id;
+    const auto last = std::find_if(backups.rbegin(), backups.rend(), [&](const auto& one) {
+        return !one.error.empty() || one.time_ms <= time_ms + rounding_ms;
+    });
+    if (last != backups.rend()) {
+        if (last->error.empty()) return last->id;
+        return base::precondition(
+            absl::StrCat("the time of backup ", last->id, " is unknown: ", last->error));
     }
     return base::not_found("no backup in " + bucket.url() + " is from " + utc_text(time_ms) +
                            " or earlier");

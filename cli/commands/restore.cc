@@ -46,7 +46,7 @@ struct RestoreNode : RestoreCommand {
     bool if_blank = false;
 
     base::Status run() const {
-        const base::Status status = restore();
+        base::Status status = restore();
         if (!absl::IsAlreadyExists(status)) return status;
         if (!if_blank)
             return base::precondition(base::message(status) +
