@@ -36,7 +36,7 @@ base::Status LocalCluster::create_bucket() {
     return base::ok();
 }
 
-/// Swaps the folder with a file. If it were only renamed, a write in flight could create it again.
+/// Swaps the folder with a file.
 base::Status LocalCluster::set_bucket_connected(bool connected) {
     const std::string path = bucket_path(), aside = path + ".aside";
     if (std::error_code error; std::filesystem::is_directory(path, error) == connected)

@@ -17,8 +17,9 @@ from tests.support.builtin_scenarios import LOCAL, short
 from tests.support.workload import Workload
 
 BROKEN, MISSED = 1, 3
-# These move many leaders between running brokers, which can stall Debian's librdkafka: see docs/compatibility.md.
-LEADER_WAVES = {"scale-up", "scale-down", "zone-outage"}
+# In these, brokers answer metadata requests during elections, which can stall Debian's librdkafka: see
+# docs/compatibility.md.
+STALL_LIBRDKAFKA = {"scale-up", "scale-down", "slow-dns", "zone-outage"}
 
 
 @pytest.fixture
@@ -58,7 +59,7 @@ def leaders_of(cluster, topic):
 
 @pytest.mark.parametrize("path", LOCAL, ids=lambda path: path.stem)
 def test_nothing_is_lost(lab, tmp_path, path):
-    client = "native" if path.stem in LEADER_WAVES else "librdkafka"
+    client = "native" if path.stem in STALL_LIBRDKAFKA else "librdkafka"
     result, report = lab(short(path), "--rate", 300, "--client", client)
     assert result.code == OK, result
     assert report["verdict"] == "kept"
