@@ -1,6 +1,7 @@
 """Object stores on this machine that tests can list and switch off."""
 
 import contextlib
+import hashlib
 import os
 import pathlib
 import shutil
@@ -78,11 +79,16 @@ class S3Server:
         with self.path.with_name("server.log").open("ab") as log:
             self.process = spawn(self.command(), env=environment, stdout=log, stderr=log)
         wait_until(lambda: self.request("PUT", "/tests")[0] in ("200", "409"), "the server has the bucket")
+        # After its first object, SeaweedFS stores none for about 15 s, while it adds volumes.
+        body = ["-d", "x", "-H", "Content-Type: text/plain", "-H",
+                f"x-amz-content-sha256: {hashlib.sha256(b'x').hexdigest()}"]
+        for _ in range(2):
+            wait_until(lambda: self.request("PUT", "/tests/probe", *body)[0] == "200", "the server stores objects")
 
-    def request(self, method, target):
+    def request(self, method, target, *options):
         """(status, body)"""
         done = subprocess.run(["curl", "-s", "-m", "10", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user",
-                               f"{USER}:{PASSWORD}", "-w", "%{http_code}", "-X", method, self.url + target],
+                               f"{USER}:{PASSWORD}", "-w", "%{http_code}", "-X", method, *options, self.url + target],
                               capture_output=True, text=True, check=False)
         return done.stdout[-3:], done.stdout[:-3]
 
