@@ -146,7 +146,7 @@ TEST_F(StoredBackup, ItsTierIsRestoredInPagesWithTheAbortedTransactions) {
     tiering::testing::TieredPartition tiered;
     tiered.broker.keys = keys;
     Objects target(tiered.store, keys, nullptr);
-    const tiering::Limits limits{.block_bytes = 1, .blocks_per_object = 1, .entries_per_page = 2};
+    const tiering::Limits limits{.block_bytes = 64, .blocks_per_object = 1, .entries_per_page = 2};
     tiered.tier = *restore_tier(reader(), tiering::testing::kPartition,
                                 {target, 7, [] { return 1; }, 0, limits});
     tiered.log.end = 6;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "absl/strings/str_replace.h"
+#include "broker/backup_service.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/testing.h"
 #include "kafka/messages/all.h"
@@ -318,9 +319,20 @@ std::vector<Row> rows() {
     };
 }
 
+class IdleBackups final : public BackupService {
+  public:
+    base::Result<int64_t> create(bool) override { return 1; }
+    kafka::DescribeBackupsResponse describe() const override { return {}; }
+    void refresh(base::Function<void()> done) override { done(); }
+    bool change_pause(const kafka::CutBackupRequest&) override { return true; }
+};
+
 class HandlerRights : public testing::Test {
   protected:
+    IdleBackups backups;
+
     HandlerRights() {
+        broker.services().backups = &backups;
         broker.commit({metadata::feature_record(std::string(metadata::kShareVersion), 1)});
     }
 
