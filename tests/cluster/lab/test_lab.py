@@ -17,7 +17,7 @@ from tests.support.builtin_scenarios import LOCAL, short
 from tests.support.workload import Workload
 
 BROKEN, MISSED = 1, 3
-# In these, brokers answer metadata requests during elections, which can stall Debian's librdkafka: see
+# In these, brokers serve metadata requests during elections, which can stall Debian's librdkafka: see
 # docs/compatibility.md.
 STALL_LIBRDKAFKA = {"scale-up", "scale-down", "slow-dns", "zone-outage"}
 
