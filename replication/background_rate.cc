@@ -44,7 +44,7 @@ void BackgroundRate::update(const Interval& interval) {
     // The baseline may date from a heavier load.
     if (!is_baseline && *interval.produce_mean_us < usual_us / 2)
         add_baseline_sample(*interval.produce_mean_us);
-    if (*interval.produce_mean_us > std::max(usual_us * 3 / 2, kToleratedUs)) {
+    if (*interval.produce_mean_us > std::max(usual_us * 5 / 4, kToleratedUs)) {
         if (!is_baseline) slow_down(used);
     } else if (used >= rate_ * 3 / 4) {
         speed_up();

@@ -91,7 +91,7 @@ TEST_F(BackgroundRateTest, ForgetsTheLatencyOfAHeavierLoad) {
 TEST_F(BackgroundRateTest, YieldsToProducesThatAreOnlyALittleSlower) {
     for (int i = 0; i < 200; ++i) {
         const int64_t used = rate.bytes_per_s().value_or(0);
-        rate.update({250, used > 20 * kMiB ? usual_us * 7 / 4 : usual_us, used / 4});
+        rate.update({250, used > 20 * kMiB ? usual_us * 4 / 3 : usual_us, used / 4});
         ASSERT_LE(rate.bytes_per_s(), 25 * kMiB);
     }
 }
