@@ -48,12 +48,15 @@ void Transfer::begin(ClientRequest request) {
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers_.get());
     curl_easy_setopt(curl, CURLOPT_URL, request_.url.c_str());
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, std::max<long>(request_.timeout.count(), 1));
-    if (request_.body.empty()) {
+    // S3 servers may reject a PUT without Content-Length, even an empty one.
+    if (request_.body.empty() && request_.method != "PUT") {
         curl_easy_setopt(curl, CURLOPT_HTTPGET, 1L);
     } else {
         curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE,
                          static_cast<curl_off_t>(request_.body.size()));
-        curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request_.body.data());
+        // With a null pointer libcurl would read the body from standard input.
+        const void* const body = request_.body.data();
+        curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body != nullptr ? body : "");
     }
     curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request_.method.c_str());
 }
