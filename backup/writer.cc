@@ -16,7 +16,8 @@ namespace backup {
 namespace {
 
 constexpr int kMaxAttempts = 8;
-/// From this many failures on, records that are deleted before their upload are given up.
+/// Once this many attempts have missed records that were deleted before their upload, the next
+/// gives such records up.
 constexpr int kMaxIncompleteAttempts = 2;
 /// An attempt that has uploaded this much does not count, as the next one continues it.
 constexpr uint64_t kProgressBytes = uint64_t{256} << 20;
@@ -48,15 +49,16 @@ base::Result<Manifest> Writer::create(bool full) {
             "rand "
             "-base64 32', give all brokers that file, and keep a copy elsewhere.");
     const base::InstantMs started_at = cluster_.now();
-    progress_.uploaded_bytes = 0;
+    uploaded_bytes_ = 0;
+    incomplete_attempts_ = 0;
     if (full) draft_ = {};
     for (int failures = 0;;) {
-        const uint64_t uploaded_before = progress_.uploaded_bytes;
+        const uint64_t uploaded_before = uploaded_bytes_;
         auto manifest = attempt(full, failures, started_at);
         if (!absl::IsAborted(manifest.status()) || failures + 1 == kMaxAttempts) return manifest;
         RETURN_IF_ERROR(
             cluster_.sleep(std::chrono::milliseconds(kAttemptBackoff.delay_ms(failures))));
-        if (progress_.uploaded_bytes - uploaded_before < kProgressBytes) ++failures;
+        if (uploaded_bytes_ - uploaded_before < kProgressBytes) ++failures;
     }
 }
 
@@ -73,7 +75,7 @@ base::Result<Manifest> Writer::attempt(bool full, int failures, base::InstantMs 
     manifest.set_cluster_id(cut.image->cluster_id());
     manifest.set_time_ms(cut.time_ms);
     manifest.set_duration_ms(cluster_.now() - started_at);
-    manifest.set_uploaded_bytes(progress_.uploaded_bytes);
+    manifest.set_uploaded_bytes(uploaded_bytes_);
     RETURN_IF_ERROR(check_stored(manifest));
     RETURN_IF_ERROR(commit(manifest));
     return manifest;
@@ -160,9 +162,12 @@ base::Result<Cut> Writer::copy_cut(int failures, Manifest& manifest) {
         if (job.is_complete) continue;
         std::string name = partition_name(*job.topic, job.row->index);
         // Its coordinator deletes a state once it has written a newer one, which lies past the cut.
-        if (failures < kMaxIncompleteAttempts || job.topic->name == metadata::share_state_topic)
+        if (incomplete_attempts_ < kMaxIncompleteAttempts ||
+            job.topic->name == metadata::share_state_topic) {
+            ++incomplete_attempts_;
             return absl::AbortedError("records of " + name +
                                       " were deleted before they were copied");
+        }
         manifest.add_incomplete_partitions(std::move(name));
     }
     return cut;
@@ -195,7 +200,7 @@ base::Result<Object> Writer::upload(base::Bytes bytes, std::string_view kind) {
     ASSIGN_OR_RETURN(const uint64_t size,
                      objects_.put(data_folder + object.name(), std::move(bytes)));
     object.set_size(size);
-    progress_.uploaded_bytes += size;
+    uploaded_bytes_ += size;
     return object;
 }
 

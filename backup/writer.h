@@ -22,7 +22,6 @@ class Writer {
     };
     /// Of the current create(). Readable from any thread.
     struct Progress {
-        std::atomic<uint64_t> uploaded_bytes = 0;
         std::atomic<int32_t> copied_partitions = 0;
         std::atomic<int32_t> partitions = 0;
     };
@@ -74,7 +73,10 @@ class Writer {
     const Options options_;
     Draft draft_;
     std::set<std::string> stored_;  // the names in `data_folder` when the attempt began
+    // Of the current create().
     Progress progress_;
+    std::atomic<uint64_t> uploaded_bytes_ = 0;
+    int incomplete_attempts_ = 0;
 };
 
 }  // namespace backup

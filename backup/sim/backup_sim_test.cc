@@ -77,8 +77,12 @@ class Simulation {
 
     bool back_up(size_t writer) {
         is_busy_.at(writer) = true;
+        const int misses_before = cluster_.out_of_range_fetches;
         const auto manifest = writers_.at(writer).create(world_.chance(10));
         if (manifest.ok()) {
+            if (!manifest->incomplete_partitions().empty() &&
+                cluster_.out_of_range_fetches - misses_before < 3)
+                fail("deleted records were given up before the third attempt that missed some");
             reported_[manifest->nonce()] = manifest->id();
             apply_retention(objects_, retention_ms_, cluster_.trusted_time()).IgnoreError();
         }

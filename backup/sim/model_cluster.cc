@@ -184,7 +184,10 @@ base::Result<base::Bytes> ModelCluster::fetch(const metadata::Topic& topic,
     advance();
     const ModelLog& log = logs_.at(topic_named(topic.name));
     if (log.epoch != row.leader_epoch) return absl::AbortedError("the leader has changed");
-    if (from < log.start || from > log.end) return absl::OutOfRangeError("");
+    if (from < log.start || from > log.end) {
+        ++out_of_range_fetches;
+        return absl::OutOfRangeError("");
+    }
     return world_.chance(3) ? base::Bytes()
                             : log.read(from, 4 + static_cast<int>(world_.below(20)));
 }

@@ -48,6 +48,7 @@ class ModelCluster final : public Cluster {
     const Contents* contents_at(Topic, base::TimestampMs) const;
 
     bool has_faults = true;
+    int out_of_range_fetches = 0;
 
   private:
     struct Transaction {
