@@ -29,6 +29,9 @@ BackupStatus backup_status(const DescribeBackupsResponse& response, base::Timest
     BackupStatus out;
     const BackupSummary* last = last_good_backup(response);
     if (last != nullptr) out.age = backup_age_text(now - last->time_ms);
+    if (!response.bucket_error.empty())
+        return {out.age, "the bucket is unusable: " + response.bucket_error,
+                "Nothing is tiered or backed up meanwhile."};
     if (response.interval_ms == 0) return out;
     if (!response.list_error.empty())
         out.problem = "the backups can't be listed: " + response.list_error;

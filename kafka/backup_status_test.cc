@@ -24,5 +24,10 @@ TEST(BackupStatus, AScheduleMayMissOneBackup) {
     EXPECT_THAT(backup_status(backups, 0).problem, ::testing::HasSubstr("the store is down"));
 }
 
+TEST(BackupStatus, AnUnusableBucketIsAProblemWithoutASchedule) {
+    EXPECT_EQ(backup_status({.bucket_error = "access denied"}, 0).problem,
+              "the bucket is unusable: access denied");
+}
+
 }  // namespace
 }  // namespace kafka

@@ -39,7 +39,6 @@ class NodeBackups final : public Backups {
           objects_(*bucket_.store, bucket_.keys,
                    [this](auto time) { return cluster_.sleep(time); }),
           writer_(cluster_, objects_, {}) {
-        state_.has_bucket = bucket_.is_configured;
         state_.list_error =
             bucket_.is_configured ? "this broker has not read the bucket yet" : no_bucket;
     }
@@ -73,7 +72,6 @@ class NodeBackups final : public Backups {
         const std::lock_guard lock(mutex_);
         kafka::DescribeBackupsResponse out = state_;
         const auto& progress = writer_.progress();
-        out.uploaded_bytes = static_cast<int64_t>(progress.uploaded_bytes);
         out.copied_partitions = progress.copied_partitions;
         out.partitions = progress.partitions;
         return out;
@@ -130,7 +128,9 @@ class NodeBackups final : public Backups {
             for (auto& done : refreshes) done();
             // The listing may have found another broker's backup.
             const bool is_still_due = is_due && is_scheduled(*image);
+            std::string bucket_error = cluster_.bucket_error();
             lock.lock();
+            state_.bucket_error = std::move(bucket_error);
             if (is_still_due) request_run(false);
             changed_.wait_for(lock, kScheduleTick,
                               [this] { return is_stopped_ || !refreshes_.empty(); });

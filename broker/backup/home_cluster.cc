@@ -69,6 +69,10 @@ base::Result<T> HomeCluster::send(base::BrokerId to, Request request, Extract ex
         fmt::format("broker {}: {}", to.value, base::message(result.status())));
 }
 
+std::string HomeCluster::bucket_error() const {
+    return io::run_on(first_.shard, [this] { return first_.bucket_figures().error; });
+}
+
 metadata::ImagePtr HomeCluster::image() const {
     return io::run_on(first_.shard, [this] { return first_.newest; });
 }

@@ -25,6 +25,8 @@ class HomeCluster final : public backup::Cluster {
 
     /// As this broker knows it now.
     metadata::ImagePtr image() const;
+    /// Why this broker's last check of the bucket has failed; empty if it has not.
+    std::string bucket_error() const;
     /// Fetches yield to this broker's produces until then.
     void yield_until(base::InstantMs end) { yields_until_ = end; }
     /// Has the other active brokers list the backups again, and waits for them.

@@ -259,8 +259,7 @@ Json problems(const Image& image, const Totals& totals, const ControllerContact&
                                     : "Nothing is refused, but one more failure may change that."),
             "partitions?state=under-replicated");
     add_node_problems(nodes, out);
-    if (!backups.problem.empty())
-        out.warn(capitalize(backups.problem) + ".", kafka::BackupStatus::advice, "");
+    if (!backups.problem.empty()) out.warn(capitalize(backups.problem) + ".", backups.advice, "");
     if (totals.moving > 0)
         out.note(partition_phrase(totals.moving, "moves", "move") + " to other brokers.",
                  "To see how far: moldau partition status --watch", "");

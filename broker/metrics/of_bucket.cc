@@ -27,8 +27,8 @@ void add_backup_seconds(const Scrape& s, Samples& to) {
 }
 
 void add_bucket_unusable(const Scrape& s, Samples& to) {
-    to.add(
-        std::ranges::any_of(s.shards, [](const auto& shard) { return shard->bucket.is_unusable; }));
+    to.add(std::ranges::any_of(s.shards,
+                               [](const auto& shard) { return !shard->bucket.error.empty(); }));
 }
 
 void add_failing_tiers(const Scrape& s, Samples& to) {

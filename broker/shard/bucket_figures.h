@@ -1,11 +1,12 @@
 #pragma once
 #include <cstdint>
+#include <string>
 
 namespace broker {
 
 /// One shard's use of the bucket, for the metrics.
 struct BucketFigures {
-    bool is_unusable = false;  // only on the first shard
+    std::string error = {};  // why the bucket is unusable; only on the first shard
     uint64_t uploaded_bytes = 0;
     uint64_t downloaded_bytes = 0;
     uint64_t failed_downloads = 0;

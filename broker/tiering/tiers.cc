@@ -78,7 +78,7 @@ class Tiers::OfShard final : public tiering::Committer {
 
   private:
     BucketFigures figures() const {
-        return {.is_unusable = context.shard.index() == 0 && tiers_.failed_checks_ > 0,
+        return {.error = context.shard.index() == 0 ? tiers_.error_ : "",
                 .uploaded_bytes = context.uploaded_bytes,
                 .downloaded_bytes = cache.downloaded_bytes(),
                 .failed_downloads = cache.failed_downloads(),
@@ -158,12 +158,13 @@ void Tiers::bucket_checked(base::Result<int64_t> id) {
     for (const auto& shard : shards_)
         shard->context.shard.post([&context = shard->context, id] { context.bucket_id = id; });
     if (!id.ok() && (setup_.is_configured || has_tiered_topics(image))) {
+        error_ = base::message(id.status());
         if (failed_checks_ == 0)
-            spdlog::error("bucket unusable, nothing is uploaded meanwhile: {}",
-                          base::message(id.status()));
+            spdlog::error("bucket unusable, nothing is uploaded meanwhile: {}", error_);
         return schedule_check(
             std::chrono::milliseconds(kBucketCheckBackoff.delay_ms(failed_checks_++)));
     }
+    error_.clear();
     if (std::exchange(failed_checks_, 0) > 0 && id.ok()) spdlog::info("bucket usable again");
     std::erase_if(emptied_at_,
                   [&](const auto& one) { return !image.tier_removals().contains(one.first); });

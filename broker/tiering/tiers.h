@@ -58,6 +58,7 @@ class Tiers {
     std::unique_ptr<io::Timer> check_timer_;
     std::map<base::TopicId, base::InstantMs> emptied_at_;  // of removed topics
     int failed_checks_ = 0;                                // in a row
+    std::string error_;                                    // of the last check
     bool has_seen_claim_ = false;
     bool stopped_ = false;
 };

@@ -22,8 +22,7 @@ struct BackupCreate {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         // A broker that fails has lost its run, so another one starts over.
         ASSIGN_OR_RETURN(const auto done, client.retry([&] { return create(client); }));
-        if (done.finished_backup == 0)
-            return base::precondition("the backup has failed: " + done.run_error);
+        if (done.finished_backup == 0) return failure_of(done);
         const auto found =
             std::ranges::find(done.backups, done.finished_backup, &kafka::BackupSummary::id);
         if (found == done.backups.end())
@@ -32,6 +31,14 @@ struct BackupCreate {
                              " is complete, but is not listed: ", done.list_error));
         print(*found);
         return base::ok();
+    }
+
+    /// A run sees only that the bucket is unclaimed, not why the claim has failed.
+    static base::Status failure_of(const kafka::DescribeBackupsResponse& state) {
+        std::string text = "the backup has failed: " + state.run_error;
+        if (!state.bucket_error.empty() && state.bucket_error != state.run_error)
+            text += "\nThe broker's last check of the bucket failed with: " + state.bucket_error;
+        return base::precondition(text);
     }
 
     base::Result<kafka::DescribeBackupsResponse> create(KafkaClient& client) const {

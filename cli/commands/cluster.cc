@@ -16,6 +16,8 @@ namespace cli {
 namespace {
 
 struct ClusterStatus {
+    using Backups = base::Result<kafka::DescribeBackupsResponse>;
+
     Common common;
 
     base::Status run() const {
@@ -26,12 +28,10 @@ struct ClusterStatus {
         const Survey survey =
             cli::survey(named, access, common.timeout() * 2 / 5);  // twice, at most
         BalanceStatus balance;
-        kafka::DescribeBackupsResponse backups;
+        Backups backups = kafka::DescribeBackupsResponse();
         auto overview = read_overview(survey, access, deadline, balance, backups);
         Health health = assess(survey, std::move(overview), balance);
-        health.backups = kafka::backup_status(backups, io::wall_clock());
-        if (const auto* last = kafka::last_good_backup(backups))
-            health.last_backup_ms = last->time_ms;
+        add_backups(backups, health);
         if (common.format == Format::json) print_json(health.json());
         else std::printf("%s\n", health.line(has_colour(STDOUT_FILENO)).c_str());
         std::fflush(stdout);  // the verdict stays first where both streams go into one pipe
@@ -43,8 +43,19 @@ struct ClusterStatus {
             std::fprintf(stderr, "warning: %s\n", warning.c_str());
         if (!health.backups.problem.empty())
             std::fprintf(stderr, "warning: %s. %s\n", health.backups.problem.c_str(),
-                         kafka::BackupStatus::advice);
+                         health.backups.advice.c_str());
         return outcome(health);
+    }
+
+    static void add_backups(const Backups& backups, Health& health) {
+        if (!backups.ok()) {
+            health.backups.problem = "the state of the backups is unknown";
+            health.backups.advice = "For the cause: moldau backup list";
+            return;
+        }
+        health.backups = kafka::backup_status(*backups, io::wall_clock());
+        if (const auto* last = kafka::last_good_backup(*backups))
+            health.last_backup_ms = last->time_ms;
     }
 
     static Health assess(const Survey& survey, base::Result<ClusterOverview> overview,
@@ -70,13 +81,14 @@ struct ClusterStatus {
     /// From the broker that knows most.
     static base::Result<ClusterOverview> read_overview(const Survey& survey, const Access& access,
                                                        Deadline deadline, BalanceStatus& balance,
-                                                       kafka::DescribeBackupsResponse& backups) {
+                                                       Backups& backups) {
         const Witness* best = survey.best();
         if (best == nullptr) return base::unavailable("no broker answers");
         ASSIGN_OR_RETURN(KafkaClient client,
                          KafkaClient::connect(best->address.text(), access, deadline));
         if (best->quorum) balance = balance_status_or_empty(client, kafka::BalanceQuery::plan);
-        backups = describe_backups(client, false).value_or(backups);
+        if (!absl::IsFailedPrecondition(broker_with_backups(client).status()))
+            backups = describe_backups(client, false);
         ClusterOverview overview;
         if (best->quorum || !best->quorum_known) {
             ASSIGN_OR_RETURN(overview,

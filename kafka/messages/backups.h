@@ -80,13 +80,13 @@ struct DescribeBackupsResponse {
     std::vector<BackupSummary> backups = {};  // the oldest first
     /// Why the last listing has failed, so that `backups` may be stale. Empty if it has not.
     std::string list_error = {};
-    bool has_bucket = false;
+    /// Why this broker can't use the bucket, for tiers or backups. Empty if it can, or needs none.
+    std::string bucket_error = {};
     /// Runs are the backups that this process takes, counted from 1.
     int64_t finished_run = 0;
     int64_t finished_backup = 0;  // its id; 0: it has failed
     std::string run_error = {};
-    /// The progress of the current run, in record bytes and partitions.
-    int64_t uploaded_bytes = 0;
+    /// The progress of the current run.
     int32_t copied_partitions = 0;
     int32_t partitions = 0;
 
@@ -96,11 +96,10 @@ struct DescribeBackupsResponse {
         f("interval_ms", m.interval_ms);
         f("backups", m.backups);
         f("list_error", m.list_error);
-        f("has_bucket", m.has_bucket);
+        f("bucket_error", m.bucket_error);
         f("finished_run", m.finished_run);
         f("finished_backup", m.finished_backup);
         f("run_error", m.run_error);
-        f("uploaded_bytes", m.uploaded_bytes);
         f("copied_partitions", m.copied_partitions);
         f("partitions", m.partitions);
     }
