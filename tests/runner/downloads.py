@@ -4,6 +4,7 @@ import concurrent.futures
 from collections.abc import Callable, Sequence
 
 from tests.clients.run import CLIENTS
+from tests.cluster.bucket.stores import install_s3proxy
 from tests.conformance import suite
 from tests.deploy import manifests
 from tests.harness.apache_kafka import install_kafka
@@ -15,7 +16,7 @@ from tests.twin.libraries import LIBRARIES
 INSTALLERS: dict[str, dict[str, Callable[[], object]]] = {
     "clients": {name: client.install for name, client in CLIENTS.items()},  # type: ignore[attr-defined]
     "cli": {"Apache Kafka": install_kafka, "confluent-kafka": LIBRARIES["librdkafka"].install,
-            "the Python client's dependencies": python_client.install_dependencies},
+            "the Python client's dependencies": python_client.install_dependencies, "S3Proxy": install_s3proxy},
     "programs": {"Streams and Connect": supervisor.install, "Flink": flink.install, "Avro": avro_library.install},
     "conformance": {"Kafka's tests": suite.install},
     "twin": {name: library.install for name, library in LIBRARIES.items()},

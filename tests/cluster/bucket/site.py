@@ -1,5 +1,6 @@
 """Nodes with a bucket, which can be destroyed and restored."""
 
+import contextlib
 import shutil
 
 from tests.cluster.bucket import tiered
@@ -44,6 +45,18 @@ class Site(Moldau):
 
     def wait_until_healthy(self):
         wait_until(lambda: moldau("cluster", "status", "-b", self.addresses()).code == OK, "the cluster is healthy")
+
+    def local_bytes(self, topic, node=0):
+        topic_id = self("topic", "describe", topic, "-o", "json").json[0]["id"]
+        total = 0
+        for path in self.home(node).glob(f"data/{topic_id}*/*.log"):
+            with contextlib.suppress(FileNotFoundError):
+                total += path.stat().st_size
+        return total
+
+    def wait_until_off_disk(self, topic):
+        wait_until(lambda: all(self.local_bytes(topic, node) <= 20_000 for node in self.processes),
+                   "at most one segment is left on each disk")
 
     def back_up(self, *flags):
         return self("backup", "create", "-o", "json", "--timeout", TIMEOUT_SECONDS, *flags).json

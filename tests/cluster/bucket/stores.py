@@ -12,8 +12,11 @@ from tests.harness.children import spawn
 from tests.harness.paths import ROOT
 from tests.harness.ports import free_port
 from tests.harness.waiting import wait_until
+from tests.programs import java
+from tests.support.registries import install_step, turn_for
 
-SERVERS = ROOT / "build/programs/s3"
+SERVERS = ROOT / "build/s3-servers"
+S3PROXY_VERSION = "3.0.0"
 USER, PASSWORD = "moldau", "a secret/of+the=test"
 
 
@@ -54,6 +57,15 @@ def program(name):
     return SERVERS / "bin" / name
 
 
+def install_s3proxy():
+    jar = ROOT / f"build/s3proxy/s3proxy-{S3PROXY_VERSION}-jar-with-dependencies.jar"
+    with turn_for(jar.parent):
+        if not jar.exists():
+            install_step(["mvn", "-q", "-B", "dependency:copy", f"-DoutputDirectory={jar.parent}",
+                          f"-Dartifact=org.gaul:s3proxy:{S3PROXY_VERSION}:jar:jar-with-dependencies"])
+    return jar
+
+
 class S3Server:
     def __init__(self, path):
         self.path = path
@@ -80,13 +92,14 @@ class S3Server:
             self.process = spawn(self.command(), env=environment, stdout=log, stderr=log)
         wait_until(lambda: self.request("PUT", "/tests")[0] in ("200", "409"), "the server has the bucket")
         # After its first object, SeaweedFS stores none for about 15 s, while it adds volumes.
-        body = ["-d", "x", "-H", "Content-Type: text/plain", "-H",
-                f"x-amz-content-sha256: {hashlib.sha256(b'x').hexdigest()}"]
         for _ in range(2):
-            wait_until(lambda: self.request("PUT", "/tests/probe", *body)[0] == "200", "the server stores objects")
+            wait_until(lambda: self.request("PUT", "/tests/probe", "x")[0] == "200", "the server stores objects")
 
-    def request(self, method, target, *options):
+    def request(self, method, target, body=""):
         """(status, body)"""
+        options = ["-H", f"x-amz-content-sha256: {hashlib.sha256(body.encode()).hexdigest()}"]
+        if method == "PUT":
+            options += ["-d", body, "-H", "Content-Type: text/plain"]
         done = subprocess.run(["curl", "-s", "-m", "10", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user",
                                f"{USER}:{PASSWORD}", "-w", "%{http_code}", "-X", method, *options, self.url + target],
                               capture_output=True, text=True, check=False)
@@ -107,6 +120,16 @@ class S3Server:
     def close(self):
         self.process.kill()
         self.process.wait()
+
+
+class S3Proxy(S3Server):
+    def command(self):
+        properties = self.path.with_name("s3proxy.properties")
+        properties.write_text(f"s3proxy.endpoint={self.url}\ns3proxy.authorization=aws-v4\ns3proxy.identity={USER}\n"
+                              f"s3proxy.credential={PASSWORD}\njclouds.provider=filesystem-nio2\n"
+                              f"jclouds.identity=none\njclouds.credential=none\n"
+                              f"jclouds.filesystem.basedir={self.path}\n")
+        return ["java", *java.JVM, "-jar", install_s3proxy(), "--properties", properties]
 
 
 class Minio(S3Server):

@@ -7,11 +7,6 @@ from tests.harness.waiting import wait_until
 SCHEMA_ID_GAP = 100_000
 
 
-def local_bytes(site, topic):
-    topic_id = site("topic", "describe", topic, "-o", "json").json[0]["id"]
-    return sum(path.stat().st_size for path in site.home(0).glob(f"data/{topic_id}*/*.log"))
-
-
 def test_transfers_balance_after_the_loss_of_all_disks(tmp_path, store):
     with Site(tmp_path / "site", store) as site:
         site.configure("log.cleaner.backoff.ms=200\nbackup.interval.ms=1000")
@@ -29,7 +24,7 @@ def test_transfers_balance_after_the_loss_of_all_disks(tmp_path, store):
                 site.back_up()
                 site.serve(node)
                 site.wait_until_healthy()
-            wait_until(lambda: local_bytes(site, "transfers") < 100_000, "old segments have left the disks")
+            wait_until(lambda: site.local_bytes("transfers") < 100_000, "old segments have left the disks")
             at_least = [teller.committed for teller in tellers]
             backup = site.back_up()
             bank.wait_for_more(tellers, 10)
@@ -41,7 +36,7 @@ def test_transfers_balance_after_the_loss_of_all_disks(tmp_path, store):
         site.offline("backup", "verify", backup["id"])
         site.restore("--backup", backup["id"])
         assert site("cluster", "status", "-o", "json").json["cluster"] != old_cluster
-        assert local_bytes(site, "transfers") < 150_000, "of more than 300,000 bytes"
+        assert site.local_bytes("transfers") < 150_000, "of more than 300,000 bytes"
         counts = bank.audit(site)
         for low, count, teller in zip(at_least, counts, tellers, strict=True):
             assert low <= count < teller.committed

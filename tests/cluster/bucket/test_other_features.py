@@ -1,0 +1,76 @@
+"""Tiers and backups together with gRPC, the console, links, the balancer and downgrades."""
+
+import base64
+import contextlib
+import itertools
+
+import moldau
+
+from tests.cluster.bucket import tiered
+from tests.cluster.bucket.site import Site
+from tests.harness.command import ERROR
+from tests.harness.local import Cluster
+from tests.harness.ports import controller_port
+from tests.harness.waiting import wait_until
+from tests.support.web import get_json
+
+VALUES = tiered.values(0, 200)
+DOWNGRADE = ("cluster", "features", "downgrade", "-f", "metadata.version=12")
+
+
+def test_grpc_the_console_and_a_link_read_the_bucket(cluster, store, tmp_path):
+    tiered.start(cluster, store)
+    tiered.create(cluster, "events")
+    tiered.fill(cluster, "events")
+    tiered.wait_until_off_disk(cluster, "events", 150)
+
+    scan = "/console/api/scan?topic=events&ranges=0:7:8"
+    (message,) = wait_until(lambda: get_json(cluster, scan)["ranges"][0]["messages"],
+                            "the console has the record")
+    assert base64.b64decode(message["value"]).decode() == VALUES[7]
+    with moldau.Consumer(f"127.0.0.1:{controller_port(cluster.port)}", "events") as consumer:
+        assert [record.value.decode() for record in itertools.islice(consumer, len(VALUES))] == VALUES
+    with contextlib.closing(Cluster(tmp_path / "target")) as target:
+        target.start()
+        target("link", "create", "upstream", "--source", cluster.address())
+        wait_until(lambda: target.run("consume", "events", "-e").out.splitlines() == VALUES, "the link has a copy")
+
+
+def test_a_partition_that_the_balancer_has_moved_keeps_its_tier_and_its_backup(store, tmp_path):
+    def replicas():
+        return site("topic", "describe", "events", "-o", "json").json[0]["partitions"][0]["replicas"]
+
+    with Site(tmp_path / "site", store) as site:
+        site.configure("default.replication.factor=1\nmin.insync.replicas=1\nbalancer.settle.ms=0")
+        site.serve()
+        tiered.create(site, "events")
+        site.produce("events", VALUES, "--batch", 10)
+        site.wait_until_off_disk("events")
+        site.back_up()
+        (old,) = replicas()
+        site("controller", "remove", old, "--yes")
+        site("broker", "alter", old, "--set", "broker.leaving=true")
+        wait_until(lambda: old not in replicas(), "the replica has moved")
+        assert site.consume("events") == VALUES
+        backup = site.back_up()
+        assert backup["uploaded_bytes"] < backup["bytes"] / 4
+
+        site.destroy()
+        site.restore()
+        assert site.consume("events") == VALUES
+
+
+def test_a_downgrade_stops_backups_and_a_tier_prevents_it(store, tmp_path):
+    with Site(tmp_path / "site", store, ids=[0]) as site:
+        site.serve()
+        site("topic", "create", "events", "-p", 1)
+        site.produce("events", VALUES)
+        site.back_up()
+        site(*DOWNGRADE)
+        assert "backups need metadata.version 13" in site("backup", "create", code=ERROR).err
+
+        site.destroy()
+        site.restore()
+        assert site.consume("events") == VALUES
+        tiered.create(site, "tiered")
+        assert "tiered storage" in site(*DOWNGRADE, code=ERROR).err
