@@ -40,7 +40,7 @@ moldau_library(cli
         client/profile.cc
         cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/brokers.cc cluster/features.cc
         cluster/overview.cc
-        cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/look.cc cluster/offsets.cc
+        cluster/fetch.cc cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/look.cc cluster/offsets.cc
         cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
         cluster/group_report.cc cluster/transactions.cc cluster/users.cc
         cluster/balance.cc cluster/balance_view.cc cluster/balance_wait.cc cluster/voters.cc

@@ -238,6 +238,9 @@ void Fetch::found(const kafka::FetchResponse& response,
     if (!done_) return;
     const auto& p = response.responses.at(0).partitions.at(0);
     FetchHead told = reply_head({p.error_code, {}});
+    if (p.error_code == ErrorCode::kafka_storage_error)
+        told.error.message =
+            "the records can't be read from the disk or the bucket; the leader's log has the cause";
     told.high_watermark = p.high_watermark;
     told.last_stable_offset = p.last_stable_offset;
     told.log_start = p.log_start_offset;

@@ -6,6 +6,7 @@
 
 #include "base/contains.h"
 #include "cli/cluster/describe.h"
+#include "cli/cluster/fetch.h"
 #include "cli/cluster/groups.h"
 #include "cli/links/link_view.h"
 #include "cli/links/log_cursor.h"

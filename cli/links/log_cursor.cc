@@ -4,7 +4,6 @@
 
 #include "absl/hash/hash.h"
 #include "cli/terminal/output.h"
-#include "kafka/messages/fetch.h"
 #include "kafka/records/compression.h"
 #include "kafka/records/markers.h"
 #include "kafka/records/records.h"
@@ -37,38 +36,6 @@ RecordDigest digest_of(const kafka::BatchView& batch, const kafka::Record& recor
 }
 
 }  // namespace
-
-base::Result<base::Bytes> fetch_batches(KafkaClient& client, const TopicPartition& partition,
-                                        base::Offset offset, int32_t max_bytes) {
-    constexpr kafka::Version with_topic_names = 12;
-    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector{partition.first}));
-    const Leaders leaders = leaders_of({partition}, metadata);
-    if (leaders.partitions.empty()) return absl::AbortedError(errors_text(leaders.errors));
-    ASSIGN_OR_RETURN(Connection* const leader, client.broker(leaders.partitions.begin()->first));
-    kafka::FetchRequest request;
-    request.max_bytes = max_bytes;
-    request.topics.push_back({.topic = partition.first,
-                              .partitions = {{.partition = partition.second,
-                                              .fetch_offset = offset,
-                                              .partition_max_bytes = max_bytes}}});
-    base::Bytes body;
-    ASSIGN_OR_RETURN(const auto response, leader->call_into<kafka::FetchResponse>(
-                                              body, request, client.deadline(), with_topic_names));
-    const std::string context =
-        "can't read " + partition_text(partition) + " at offset " + std::to_string(offset);
-    RETURN_IF_ERROR(check_error(response.error_code, context));
-    // A throttled fetch may have no partitions.
-    if (response.responses.empty() || response.responses.front().partitions.empty())
-        return absl::AbortedError(context + ": the response is empty");
-    const auto& data = response.responses.front().partitions.front();
-    if (data.error_code == kafka::ErrorCode::offset_out_of_range)
-        return absl::OutOfRangeError(context + ": it is not in the log");
-    if (data.error_code == kafka::ErrorCode::topic_authorization_failed)
-        return absl::PermissionDeniedError(context + ": the user may not read the topic");
-    RETURN_IF_ERROR(check_error(data.error_code, context));
-    const base::View bytes = data.records.value_or(kafka::Records()).bytes();
-    return base::Bytes(bytes.begin(), bytes.end());
-}
 
 base::Result<std::optional<RecordDigest>> LogCursor::peek() {
     while (digests_.empty() && unread_.start < unread_.end) RETURN_IF_ERROR(read_batch());

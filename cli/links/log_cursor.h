@@ -9,16 +9,10 @@
 
 #include "base/bytes.h"
 #include "base/function.h"
-#include "cli/client/kafka_client.h"
-#include "cli/cluster/partition_leaders.h"
+#include "base/status.h"
 #include "cli/cluster/position.h"
 
 namespace cli {
-
-/// One fetch from the leader, without retries. The last batch may be cut. kOutOfRange: the offset
-/// is not in the log. kPermissionDenied: the user may not read the topic.
-base::Result<base::Bytes> fetch_batches(KafkaClient&, const TopicPartition&, base::Offset,
-                                        int32_t max_bytes);
 
 /// A record or transaction marker, reduced to a hash of all that compaction leaves unchanged.
 struct RecordDigest {

@@ -4,9 +4,9 @@
 
 #include "absl/strings/numbers.h"
 #include "cli/cluster/acls.h"
+#include "cli/cluster/fetch.h"
 #include "cli/cluster/overview.h"
 #include "cli/cluster/users.h"
-#include "cli/links/log_cursor.h"
 #include "cli/partitions/disks.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/cluster/fetch.h"
 #include "cli/records/scan.h"
 #include "cli/records/source.h"
 #include "cli/terminal/prompt.h"
@@ -61,6 +62,7 @@ class AssignedSource final : public RecordSource {
     base::Status assign(const OffsetListing& listing);
     void warn_of_limits(const OffsetListing& listing);
     void warn_of_stall();
+    base::Status try_fetch(const TopicPartition& partition, base::Offset offset) const;
     rd_kafka_topic_t* handle_of(const std::string& topic);
     void pause_if_finished(const TopicPartition& partition);
 
@@ -161,15 +163,31 @@ void AssignedSource::warn_of_limits(const OffsetListing& listing) {
             "out of order, add --by-timestamp");
 }
 
-/// librdkafka waits silently for a leader that was lost after the assignment.
+/// librdkafka waits silently for a leader that was lost after the assignment, and for records that
+/// the leader can't read.
 void AssignedSource::warn_of_stall() {
     constexpr std::chrono::seconds max_silence{10};
-    if (!has_end_ || !last_event_ || std::chrono::steady_clock::now() < *last_event_ + max_silence)
-        return;
+    if (!last_event_ || std::chrono::steady_clock::now() < *last_event_ + max_silence) return;
     last_event_.reset();
+    const TopicOffsets awaited = scan_.awaited();
+    if (awaited.empty()) return;
     PartitionErrors stalled;
-    for (const TopicPartition& partition : scan_.unfinished()) stalled[partition] = "no response";
-    if (!stalled.empty()) printer_.warn("waiting for " + errors_text(stalled));
+    for (const auto& [partition, offset] : awaited) stalled[partition] = "no response";
+    printer_.warn("waiting for " + errors_text(stalled));
+    const auto& [partition, offset] = *awaited.begin();
+    if (const auto cause = try_fetch(partition, offset); !cause.ok())
+        printer_.warn(base::message(cause));
+}
+
+base::Status AssignedSource::try_fetch(const TopicPartition& partition, base::Offset offset) const {
+    constexpr std::chrono::seconds timeout{5};
+    ASSIGN_OR_RETURN(KafkaClient client,
+                     KafkaClient::connect(common_, std::chrono::steady_clock::now() + timeout));
+    ASSIGN_OR_RETURN(const base::Bytes batches, fetch_batches(client, partition, offset, 1));
+    if (!batches.empty()) return base::ok();
+    return base::unavailable("the leader of " + partition_text(partition) +
+                             " returns no records at offset " + std::to_string(offset) +
+                             "; if they are tiered, check the bucket with: moldau cluster status");
 }
 
 bool AssignedSource::on_record(const TopicPartition& partition, base::Offset offset) {

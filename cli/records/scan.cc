@@ -34,10 +34,11 @@ bool PartitionScan::is_finished(const TopicPartition& partition) const {
     return found == cursors_.end() || found->second.finished;
 }
 
-std::vector<TopicPartition> PartitionScan::unfinished() const {
-    std::vector<TopicPartition> out;
+TopicOffsets PartitionScan::awaited() const {
+    TopicOffsets out;
     for (const auto& [partition, cursor] : cursors_)
-        if (!cursor.finished) out.push_back(partition);
+        if (stop_ == Stop::never ? cursor.next < cursor.end : !cursor.finished)
+            out[partition] = cursor.next;
     return out;
 }
 

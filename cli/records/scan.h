@@ -2,7 +2,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <vector>
 
 #include "cli/cluster/offsets.h"
 
@@ -26,7 +25,8 @@ class PartitionScan {
 
     bool is_finished(const TopicPartition& partition) const;
     bool is_finished() const { return unfinished_ == 0 && stop_ != Stop::never; }
-    std::vector<TopicPartition> unfinished() const;
+    /// The next offsets of the partitions from which a record or the end is due.
+    TopicOffsets awaited() const;
     /// Progress through the ranges; empty once all of them are read.
     std::optional<int> percent() const;
 

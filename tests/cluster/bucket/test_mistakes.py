@@ -2,14 +2,17 @@
 
 import contextlib
 import shutil
+import subprocess
 
 import pytest
 
 from tests.cluster.bucket import tiered
 from tests.cluster.bucket.stores import Folder
+from tests.harness.children import spawn
 from tests.harness.command import OK, moldau
 from tests.harness.local import Cluster
-from tests.harness.waiting import wait_until
+from tests.harness.paths import BINARY
+from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support import calls
 
 KAFKA_STORAGE_ERROR = 56
@@ -42,6 +45,11 @@ def test_a_wrong_key_a_wrong_bucket_and_damage_are_errors_until_they_are_repaire
     first.write_bytes(intact[:100] + b"?" * 8 + intact[108:])
     restart(store, "b", "a")
     wait_for_read_error(cluster, 0, f"{first.name}: its checksum is wrong")
+    consumer = spawn([BINARY, "consume", "events", "-b", cluster.address(), "--timeout", TIMEOUT_SECONDS],
+                     stderr=subprocess.PIPE, text=True)
+    assert any("at offset 0: KAFKA_STORAGE_ERROR: the log of broker 0" in line for line in consumer.stderr)
+    consumer.kill()
+    consumer.communicate()
     first.write_bytes(intact)
     assert cluster.consume("events") == values
 
