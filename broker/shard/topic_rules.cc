@@ -46,6 +46,12 @@ SchemaRule schema_rule(const config::ConfigView& configs, const std::string& top
     return rule;
 }
 
+/// A later change of log.cleanup.policy must not remove the tombstones of uploaded records.
+bool compacts_records(const config::ConfigView& configs, const metadata::Topic& topic) {
+    return !metadata::is_tiered(*topic.configs) &&
+           base::contains(configs.topic_list(topic.name, "cleanup.policy"), "compact");
+}
+
 int64_t local_retention(int64_t local, int64_t overall) {
     return local == config::same_as_retention ? overall : local;
 }
@@ -54,10 +60,9 @@ int64_t local_retention(int64_t local, int64_t overall) {
 void apply_tiering(const config::ConfigView& configs, const metadata::Topic& topic,
                    replication::Partitions::Settings& settings) {
     const base::TierConfig tier = metadata::tier_config(configs, topic);
-    // A later change of log.cleanup.policy must not remove the tombstones of uploaded records.
-    if (tier.enabled) settings.log.cleanup_compact = false;
     if (!tier.uploads) return;
     settings.options.has_local_retention = true;
+    settings.log.cleanup_delete = true;  // only of what is uploaded
     settings.log.retention_ms = local_retention(
         configs.topic_int(topic.name, config::local_retention_ms), tier.retention_ms);
     settings.log.retention_bytes = local_retention(
@@ -80,8 +85,7 @@ kafka::BatchRules batch_rules(const config::ConfigView& configs, const metadata:
     rules.max_message_bytes = static_cast<uint32_t>(number("max.message.bytes"));
     rules.decompressed_record_max_bytes =
         static_cast<int32_t>(number("max.decompressed.message.bytes"));
-    rules.keys_required =
-        base::contains(configs.topic_list(topic.name, "cleanup.policy"), "compact");
+    rules.keys_required = compacts_records(configs, topic);
     if (configs.topic_string(topic.name, "message.timestamp.type") == "LogAppendTime")
         rules.timestamp_type = kafka::TimestampType::log_append_time;
     rules.timestamp_before_max_ms = number("message.timestamp.before.max.ms");
@@ -106,7 +110,7 @@ replication::Partitions::Settings partition_settings(const config::ConfigView& c
     out.log.file_delete_delay_ms = number("file.delete.delay.ms");
     out.log.max_message_bytes = static_cast<uint32_t>(number("max.message.bytes"));
     out.log.cleanup_delete = base::contains(cleanup, "delete");
-    out.log.cleanup_compact = base::contains(cleanup, "compact");
+    out.log.cleanup_compact = compacts_records(configs, topic);
     out.log.cleaning = {
         .min_dirty_ratio = configs.topic_double(topic.name, "min.cleanable.dirty.ratio"),
         .min_compaction_lag_ms = number("min.compaction.lag.ms"),

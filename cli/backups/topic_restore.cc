@@ -5,6 +5,7 @@
 
 #include "cli/cluster/alter_configs.h"
 #include "cli/records/record_sender.h"
+#include "config/bucket_options.h"
 #include "metadata/internal_topics.h"
 
 namespace cli {
@@ -20,10 +21,11 @@ const config::Configs kOptionsDuringRestore = {
     {"segment.bytes", "1073741824"},
 };
 
-/// Schema validation goes by the topic's name, and throttles by the old replicas.
+/// Schema validation goes by the topic's name, and throttles by the old replicas. Without uploads,
+/// the records of a tier would all stay on disk.
 bool applies_to_new_topic(const std::string& option) {
     return option.find("schema.validation") == std::string::npos &&
-           !option.ends_with(".throttled.replicas");
+           option != config::remote_copy_disable && !option.ends_with(".throttled.replicas");
 }
 
 InputRecord restored_record(const kafka::Record& record, base::PartitionIndex partition) {

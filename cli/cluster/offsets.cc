@@ -53,8 +53,12 @@ base::Result<TopicOffsets> LeaderOffsets::list(int64_t timestamp, bool read_comm
 
 base::Status LeaderOffsets::add_to(OffsetListing& listing, const OffsetQuery& query) {
     // https://kafka.apache.org/protocol#The_Messages_ListOffsets
-    constexpr int64_t latest = -1, earliest = -2;
+    constexpr int64_t latest = -1, earliest = -2, earliest_local = -4;
     ASSIGN_OR_RETURN(const TopicOffsets starts, list(earliest, false));
+    TopicOffsets local_starts = starts;
+    if (query.with_local_start) {
+        ASSIGN_OR_RETURN(local_starts, list(earliest_local, false));
+    }
     ASSIGN_OR_RETURN(const TopicOffsets high_watermarks, list(latest, false));
     TopicOffsets ends = high_watermarks;
     if (query.read_committed) {
@@ -74,6 +78,7 @@ base::Status LeaderOffsets::add_to(OffsetListing& listing, const OffsetQuery& qu
         }
         ResolvedOffsets& out = listing.resolved[partition];
         out.range = {starts.at(partition), ends.at(partition)};
+        out.local_start = std::max(out.range.start, local_starts.at(partition));
         out.high_watermark = high_watermarks.at(partition);
         for (size_t i = 0; i < query.positions.size(); ++i)
             out.offsets.push_back(offset_in(out.range, query.positions[i], for_time[i][partition]));

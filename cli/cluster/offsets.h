@@ -24,12 +24,14 @@ struct OffsetQuery {
     bool read_committed = false;  // partitions end at their last stable offset
     /// Bounds the delay that an unresponsive leader causes for the others.
     std::chrono::milliseconds leader_timeout{2000};
+    bool with_local_start = false;  // needs brokers with tiered storage
 };
 
 struct ResolvedOffsets {
     OffsetRange range;
     base::Offset high_watermark = 0;    // above range.end while a transaction is open
     std::vector<base::Offset> offsets;  // one for each position of the query, within `range`
+    base::Offset local_start = 0;       // the first on disk; range.start unless it was queried
 };
 
 /// Each partition of the query is in one of the two maps.

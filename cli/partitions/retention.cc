@@ -5,11 +5,13 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "base/contains.h"
 #include "cli/cluster/offsets.h"
 #include "cli/cluster/overview.h"
 #include "cli/partitions/disks.h"
 #include "cli/terminal/output.h"
+#include "config/bucket_options.h"
 #include "config/topic_options.h"
 #include "config/view.h"
 #include "io/shard.h"
@@ -21,7 +23,7 @@ using config::ConfigSource;
 using ConfigValues = std::vector<config::ConfigEntry::Synonym>;
 
 std::vector<std::string> cleanup_options() {
-    return {"cleanup.policy", "retention.bytes", "retention.ms"};
+    return {"cleanup.policy", "retention.bytes", "retention.ms", config::remote_storage_enable};
 }
 
 /// The broker option from which a topic inherits this one. Other names are returned unchanged.
@@ -35,8 +37,12 @@ struct CleanupPolicy {
     int64_t retention_ms = -1;
     int64_t retention_bytes = -1;
     bool compacts = false;
+    bool is_tiered = false;
+    bool deletes_tier = false;
 
-    bool operator==(const CleanupPolicy&) const = default;
+    bool removes_any() const {
+        return retention_ms >= 0 || retention_bytes >= 0 || compacts || deletes_tier;
+    }
 };
 
 CleanupPolicy cleanup_policy(ConfigValues values) {
@@ -44,9 +50,12 @@ CleanupPolicy cleanup_policy(ConfigValues values) {
     config::Configs in_force;
     for (const auto& one : values)
         if (one.value) in_force.emplace(inherited_name(one.name), *one.value);
+    const auto tiering = in_force.extract(config::remote_storage_enable);
+    const bool is_tiered = tiering && absl::EqualsIgnoreCase(tiering.mapped(), "true");
     const config::ConfigView view(in_force);
     const auto policies = view.topic_list("", "cleanup.policy");
-    CleanupPolicy out{.compacts = base::contains(policies, std::string("compact"))};
+    CleanupPolicy out{.compacts = !is_tiered && base::contains(policies, std::string("compact")),
+                      .is_tiered = is_tiered};
     if (!base::contains(policies, std::string("delete"))) return out;
     out.retention_ms = std::max<int64_t>(-1, view.topic_int("", "retention.ms"));
     out.retention_bytes = std::max<int64_t>(-1, view.topic_int("", "retention.bytes"));
@@ -74,7 +83,8 @@ CleanupPolicy stricter_parts(const CleanupPolicy& before, const CleanupPolicy& a
     const auto if_lower = [](int64_t from, int64_t to) { return from < 0 || to < from ? to : -1; };
     return {if_lower(before.retention_ms, after.retention_ms),
             if_lower(before.retention_bytes, after.retention_bytes),
-            after.compacts && !before.compacts};
+            after.compacts && !before.compacts, before.is_tiered,
+            before.is_tiered && !after.is_tiered};
 }
 
 bool changes_cleanup(const Alteration& change) {
@@ -102,7 +112,7 @@ base::Result<std::map<std::string, CleanupPolicy>> stricter_policies(
     for (const auto& [topic, values] : by_topic) {
         const CleanupPolicy policy =
             stricter_parts(cleanup_policy(values), cleanup_policy(values_after(values, change)));
-        if (policy != CleanupPolicy{}) out[topic] = policy;
+        if (policy.removes_any()) out[topic] = policy;
     }
     return out;
 }
@@ -113,19 +123,24 @@ int64_t share_of_total(int64_t total, int64_t part, int64_t whole) {
     return static_cast<int64_t>(std::ceil(share * static_cast<double>(total)));
 }
 
-/// Assumes records of equal size. A limit by age needs its offset in `found`.
+/// Assumes records of equal size. A limit by age needs its offset in `found`. `size` is that on
+/// disk: the size in the bucket is unknown, so any limit by size may remove all records there.
 Removal estimate_removal(const CleanupPolicy& policy, const ResolvedOffsets& found,
                          std::optional<int64_t> size) {
     const int64_t all = found.range.end - found.range.start;
+    const int64_t remote = found.local_start - found.range.start;
     Removal out;
     const auto consider = [&out](int64_t records, const char* cause) {
         if (records > out.records) out = {.records = records, .cause = cause};
     };
     if (policy.retention_ms >= 0) consider(found.offsets.at(0) - found.range.start, "retention.ms");
     if (policy.retention_bytes >= 0 && size)
-        consider(share_of_total(all, *size - policy.retention_bytes, *size), "retention.bytes");
+        consider(remote + share_of_total(all - remote, *size - policy.retention_bytes, *size),
+                 "retention.bytes");
     if (policy.compacts) consider(all, "cleanup.policy");
-    if (size) out.bytes = share_of_total(*size, out.records, all);
+    if (policy.deletes_tier) consider(remote, config::remote_storage_enable);
+    if (size && (remote == 0 || out.records == 0))
+        out.bytes = share_of_total(*size, out.records, all);
     return out;
 }
 
@@ -140,6 +155,9 @@ base::Result<OffsetListing> list_expiring_offsets(
     for (const auto& [retention_ms, group] : by_retention) {
         OffsetQuery query;
         ASSIGN_OR_RETURN(query.partitions, select_partitions(group));
+        query.with_local_start = std::ranges::any_of(group, [&](const Topic& topic) {
+            return policies.at(topic.name.value_or("")).is_tiered;
+        });
         if (retention_ms >= 0)
             query.positions = {
                 {Position::Kind::time, std::max<int64_t>(0, io::wall_clock() - retention_ms)}};

@@ -8,7 +8,8 @@
 #include "cli/cluster/alter_configs.h"
 #include "cli/cluster/partition_leaders.h"
 
-// Estimates which records a shorter retention or another cleanup.policy removes.
+// Estimates which records a shorter retention, another cleanup.policy or the end of tiering
+// removes.
 namespace cli {
 
 /// An upper bound for one partition: retention removes only whole segments, and compaction keeps

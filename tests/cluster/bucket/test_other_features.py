@@ -1,4 +1,4 @@
-"""Tiers and backups together with gRPC, the console, links, the balancer and downgrades."""
+"""Tiers and backups together with gRPC, the console, links, the balancer, downgrades and topics' options."""
 
 import base64
 import contextlib
@@ -74,3 +74,35 @@ def test_a_downgrade_stops_backups_and_a_tier_prevents_it(store, tmp_path):
         assert site.consume("events") == VALUES
         tiered.create(site, "tiered")
         assert "tiered storage" in site(*DOWNGRADE, code=ERROR).err
+
+
+def test_a_dry_run_counts_the_records_in_the_bucket(cluster, store):
+    tiered.start(cluster, store)
+    tiered.create(cluster, "events")
+    tiered.fill(cluster, "events")
+    cluster("topic", "alter", "events", "--set", "local.retention.ms=1")
+    tiered.wait_until_off_disk(cluster, "events", 199)
+    for configs in (["retention.bytes=30000"], ["retention.ms=1"],
+                    ["remote.storage.enable=false", "remote.log.delete.on.disable=true"]):
+        result = cluster("topic", "alter", "events", "--dry-run", *(f"--set={config}" for config in configs))
+        assert "up to 200 messages in 1 partition" in result.err, result
+
+
+def test_tiering_goes_on_when_compaction_becomes_the_default(cluster, store):
+    tiered.start(cluster, store)
+    tiered.create(cluster, "events")
+    cluster("broker", "alter", "--all", "--set", "log.cleanup.policy=compact")
+    tiered.fill(cluster, "events")
+    tiered.wait_until_off_disk(cluster, "events", 150)
+    assert cluster.consume("events") == VALUES
+
+
+def test_a_topic_whose_uploads_are_disabled_can_be_restored(store, tmp_path):
+    configs = ["remote.storage.enable=true", "remote.log.copy.disable=true", "retention.ms=1h", "local.retention.ms=1h"]
+    with Site(tmp_path / "site", store, ids=[0]) as site:
+        site.serve()
+        site("topic", "create", "events", "-p", 1, *(f"--config={config}" for config in configs))
+        site.produce("events", VALUES)
+        site.back_up()
+        site.offline("restore", "topic", "events", "--as", "copy", "-b", site.addresses())
+        assert site.consume("copy") == VALUES
