@@ -124,6 +124,7 @@ moldau_test(broker_test
         rpc/message_test.cc rpc/produce_queues_test.cc rpc/replies_test.cc
         rpc/consumer_member_test.cc rpc/share_messages_test.cc rpc/share_sessions_test.cc
         shard/client_usage_test.cc shard/coalesced_request_test.cc shard/decision_cache_test.cc shard/departures_test.cc
+        shard/produce_stages_test.cc
         shard/fetch_session_test.cc shard/log_limiter_test.cc shard/topic_waits_test.cc
     DEPS broker
     THREADS)

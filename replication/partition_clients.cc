@@ -94,8 +94,11 @@ void Partition::appended(kafka::Outcome<storage::Appended> outcome, uint64_t byt
         return done(outcome.error());
     }
     if (!outcome->duplicate) grew(bytes);
-    if (acks == Acks::all && outcome->last >= high_watermark())
+    if (acks == Acks::all && outcome->last >= high_watermark()) {
+        if (synced_at != nullptr && !options_.write_caching && outcome->last >= log_->synced())
+            *synced_at = DelayedWrites::Time::max();  // until the sync ends
         return produces_.add(*outcome, shard_, timeout, std::move(done), synced_at);
+    }
     if (acks != Acks::all) answered_ = std::max(answered_, outcome->last + 1);
     done(*std::move(outcome));
 }

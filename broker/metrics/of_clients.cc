@@ -103,7 +103,7 @@ Section of_clients() {
              Kind::histogram,
              "seconds",
              {"stage"},
-             "Time of each accepted batch by stage: \"queue\" for validation and the wait for its "
+             "Time of each appended batch by stage: \"queue\" for validation and the wait for its "
              "partition's shard, \"append\", \"sync\" for this broker's disk, \"followers\" for "
              "the "
              "in-sync replicas after that, and \"response\" for the return to its connection's "

@@ -284,6 +284,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         is_finished_ = true;
         if (!done.ok() && refused_batches_) ++refused_batches_->refusals;
         local_.shard.run([self = shared_from_this(), done, rejected, start] {
+            // Batches that time out are the slowest, so they must count.
+            if (done.ok() || self->times_.waited_for_replicas) self->record_times();
             if (!done.ok()) {
                 self->outcome_.not_appended = rejected;
                 if (self->refused_batches_) ++self->refused_batches_->refusals_told;
@@ -328,6 +330,8 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         const auto messages =
             done.duplicate ? 0 : static_cast<uint64_t>(done.last - done.first + 1);
         local_.counters.produced(id_.topic, messages, done.duplicate ? 0 : batch_.size());
+    }
+    void record_times() {
         times_.returned = Clock::now();
         local_.counters.produce_stages.add(times_);
         services_.partitions.background().record_produce(

@@ -5,10 +5,11 @@ namespace broker::metrics {
 void ProduceStages::add(const ProduceTimes& times) {
     add(queue, times.began, times.append_began);
     add(append, times.append_began, times.appended);
-    const bool was_synced = times.synced != ProduceTimes::Time();
-    if (was_synced) add(sync, times.appended, times.synced);
-    if (times.waited_for_replicas)
-        add(followers, was_synced ? times.synced : times.appended, times.committed);
+    const bool waited_for_sync = times.synced != ProduceTimes::Time();
+    const bool failed_in_sync = times.synced > times.committed;
+    if (waited_for_sync) add(sync, times.appended, failed_in_sync ? times.committed : times.synced);
+    if (times.waited_for_replicas && !failed_in_sync)
+        add(followers, waited_for_sync ? times.synced : times.appended, times.committed);
     add(response, times.committed, times.returned);
 }
 

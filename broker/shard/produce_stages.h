@@ -16,7 +16,7 @@ struct ProduceTimes {
     Time began = {};
     Time append_began = {};
     Time appended = {};
-    Time synced = {};  // unset if it did not wait for this broker's disk
+    Time synced = {};  // unset if it did not wait for this broker's disk; max() if it failed first
     Time committed = {};
     Time returned = {};  // to the shard of its connection
     bool waited_for_replicas = false;

@@ -7,10 +7,10 @@ from tests.support.wire import Body, Connection
 STORAGE_ERROR = 56
 
 
-def produce_body(topic, records, partition=0, acks=-1, version=7, transactional_id=None):
+def produce_body(topic, records, partition=0, acks=-1, version=7, transactional_id=None, timeout_ms=30_000):
     def topics(body, name):
         body.string(name).array([partition], lambda b, p: b.i32(p).blob(records))
-    return Body("Produce", version).string(transactional_id).i16(acks).i32(30_000).array([topic], topics)
+    return Body("Produce", version).string(transactional_id).i16(acks).i32(timeout_ms).array([topic], topics)
 
 
 def produce(connection, topic, records, partition=0, acks=-1, **how):
