@@ -166,7 +166,7 @@ void Producer::send_at_rate() {
     const double per_second = options_.rate_mb_per_s * 1e6 /
                               static_cast<double>(options_.record_bytes) / options_.producers;
     const auto start = Clock::now();
-    for (int64_t i = 0;; ++i) {
+    for (int64_t i = 0; options_.most_records == 0 || i < options_.most_records; ++i) {
         const auto due = start + std::chrono::nanoseconds(static_cast<int64_t>(
                                      static_cast<double>(i) * 1e9 / per_second));
         if (due > window_.end || ended != 0) return;
