@@ -72,15 +72,13 @@ void SyncQueue::on_ended(io::Shard& shard) {
     });
 }
 
-/// Completing first lets the group's partitions join the next one with what they appended
-/// meanwhile.
 void SyncQueue::finish(io::Shard& shard, const base::Status& outcome) {
     in_flight_.reset();
     check(outcome);
     const auto elapsed = since(started_at_);
     pace_.record_group(current_.syncs.size(), elapsed);
     complete(std::exchange(current_, {}), outcome, elapsed, &shard);
-    schedule_next(&shard);
+    count_down(&shard);
 }
 
 void SyncQueue::record_unshared_sync(uint64_t bytes, base::InstantMs now) {
@@ -164,9 +162,15 @@ void SyncQueue::run() {
         const auto elapsed = since(start);
         check(outcome);
         pace_.record_group(part.syncs.size(), elapsed);
-        if (group.syncs.empty()) schedule_next(nullptr);
         complete(std::move(part), outcome, elapsed, nullptr);
     }
+    count_down(nullptr);
+}
+
+void SyncQueue::count_down(const io::Shard* here) {
+    if (--unfinished_ > 0) return;
+    unfinished_ = 1;
+    schedule_next(here);
 }
 
 /// Posts once to each other shard, however many of its partitions were waiting.
@@ -181,9 +185,12 @@ void SyncQueue::complete(Group group, const base::Status& outcome,
         if (group.waiting[i].shard != here)
             by_shard[group.waiting[i].shard].push_back(
                 {std::move(group.syncs[i]), std::move(group.waiting[i].done)});
+    unfinished_ += by_shard.size();
     for (auto& [shard, all] : by_shard)
-        shard->post([all = std::move(all), outcome, elapsed]() mutable {
+        shard->post([self = shared_from_this(), shard = shard, all = std::move(all), outcome,
+                     elapsed]() mutable {
             for (auto& done : all) done.complete(std::move(done.sync), outcome, elapsed);
+            self->count_down(shard);
         });
     for (size_t i = 0; i < group.syncs.size(); ++i)
         if (group.waiting[i].shard == here)

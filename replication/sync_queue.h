@@ -82,6 +82,8 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     void check(const base::Status& outcome);
     /// `here`: the caller's shard, or null on the pool.
     void complete(Group, const base::Status&, std::chrono::microseconds elapsed, io::Shard* here);
+    /// Counts `unfinished_` down, and schedules the next group at zero.
+    void count_down(const io::Shard* here);
     /// Moves the waiting syncs to the end of `current_`.
     void collect();
     /// Removes and returns the part of the group to run next.
@@ -96,6 +98,9 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     std::mutex mutex_;  // the partitions of all shards share one group
     Group waiting_;
     bool running_ = false;
+    /// The thread that runs the current group, and its completions that are posted to shards. The
+    /// next group waits for them, or each partition could join only every second group.
+    std::atomic<size_t> unfinished_ = 1;
     // Used only by the thread that schedules or runs the current group.
     SyncPace pace_;
     Group current_;

@@ -120,6 +120,17 @@ TEST_F(SyncQueueTest, WaitingSyncsRunAsOneGroup) {
     EXPECT_THAT(sizes, ::testing::ElementsAre(3, 2, 1));
 }
 
+TEST_F(SyncQueueTest, APartitionCanJoinTheGroupAfterItsOwn) {
+    queue->add(shards.at(0), {}, [this](const auto&...) { add(); });
+    groups->during = [&] {
+        if (sizes.size() == 1) add();
+    };
+    shards.run_one_blocking();
+    EXPECT_EQ(shards.blocking(), 0u) << "the shard has yet to complete the first group";
+    shards.settle();
+    EXPECT_THAT(sizes, ::testing::ElementsAre(1, 2));
+}
+
 TEST_F(SyncQueueTest, AShardRunsGroupsWithoutThePool) {
     groups->starts = true;
     for (int i = 0; i < 3; ++i) add();
