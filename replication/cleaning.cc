@@ -60,7 +60,6 @@ struct Cleaning::Job {
         : id(of),
           log_dir(in),
           name(log.name()),
-          options(with),
           from(dirty.from),
           bytes_before(static_cast<int64_t>(dirty.clean_bytes + dirty.dirty_bytes)),
           bytes_left(bytes_before),
@@ -71,7 +70,6 @@ struct Cleaning::Job {
     const TopicPartition id;
     const size_t log_dir;
     const std::string name;
-    const CleaningOptions options;
     const base::Offset from;
     const int64_t bytes_before;
     int64_t bytes_left;
@@ -102,7 +100,8 @@ void Cleaning::ScanResult::add(const ScanResult& other) {
 
 void Cleaning::set_options(const CleaningOptions& options) {
     home_.post([this, options] {
-        if (std::exchange(options_, options) == options || busy_) return;
+        if (std::exchange(options_, options) == options) return;
+        if (busy_) return end_throttle();  // its wait may be days, by a mistyped rate
         schedule_scan(std::max(options.backoff, min_cleaner_backoff));
     });
 }
@@ -110,6 +109,7 @@ void Cleaning::set_options(const CleaningOptions& options) {
 void Cleaning::stop() {
     stopped_ = true;
     timer_.reset();
+    throttled_.reset();
 }
 
 CleaningStats Cleaning::stats() const {
@@ -284,7 +284,7 @@ void Cleaning::throttle(const std::shared_ptr<Job>& job) {
     const uint64_t bytes = job->pass.bytes();
     const uint64_t spent = bytes - std::exchange(job->paced, bytes);
     const double allowed_ms =
-        static_cast<double>(spent) * 1000 / std::max(job->options.bytes_per_s, 1.0);
+        static_cast<double>(spent) * 1000 / std::max(options_.bytes_per_s, 1.0);
     job->due += static_cast<base::InstantMs>(std::min(allowed_ms, 1e9));
     const auto now = home_.now();
     if (now - behind_since_.value_or(now) < max_cleaner_yield_ms)
@@ -293,7 +293,16 @@ void Cleaning::throttle(const std::shared_ptr<Job>& job) {
         job->due = now;
         return step(job);
     }
-    timer_ = home_.after(milliseconds(job->due - now), [this, job] { step(job); });
+    throttled_ = job;
+    timer_ = home_.after(milliseconds(job->due - now), [this] { end_throttle(); });
+}
+
+void Cleaning::end_throttle() {
+    const auto job = std::exchange(throttled_, nullptr);
+    if (!job) return;
+    const auto spent = std::move(timer_);
+    job->due = std::min(job->due, home_.now());
+    step(job);
 }
 
 void Cleaning::on_pass_ended(const TopicPartition& id, std::optional<Delay> wait) {

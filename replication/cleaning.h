@@ -69,6 +69,7 @@ class Cleaning {
     void abandon(const std::shared_ptr<Job>&, const base::Status&);
 
     void throttle(const std::shared_ptr<Job>&);
+    void end_throttle();
     void step(const std::shared_ptr<Job>&);
     void on_pass_ended(const base::TopicPartition&, std::optional<Delay>);
 
@@ -81,7 +82,8 @@ class Cleaning {
     bool stopped_ = false;
     std::optional<base::InstantMs> behind_since_;  // every scan since then found a log due
     std::unique_ptr<io::Timer> timer_;
-    size_t pending_shards_ = 0;  // shards that have not reported yet
+    std::shared_ptr<Job> throttled_;  // the pass that waits for `timer_`
+    size_t pending_shards_ = 0;       // shards that have not reported yet
     ScanResult scan_;
     Delays delays_;
 

@@ -132,6 +132,16 @@ TEST_F(CleaningTest, IsRateLimited) {
     EXPECT_EQ(cleaned(), 6);
 }
 
+TEST_F(CleaningTest, ANewRateAppliesToTheRunningPass) {
+    append(kId, 7);
+    clean({.bytes_per_s = 1});
+    pass(milliseconds(20'000));
+    EXPECT_EQ(cleaned(), 0);
+    clean({});
+    pass(milliseconds(1000));
+    EXPECT_EQ(cleaned(), 6);
+}
+
 TEST_F(CleaningTest, RetentionAndCompactionTakeTurns) {
     append(kId, 7);
     clean({.bytes_per_s = 100});
