@@ -15,6 +15,12 @@ constexpr double kQuickGrowth = 1.25;
 /// Slow, because every probe of the limit costs produces a stall.
 constexpr double kSlowGrowth = 1.02;
 
+/// From 1.25 to 4 times the usual mean, as the mean of few produces is mostly noise.
+int64_t tolerated_mean_us(int64_t usual_us, int64_t produces) {
+    const int64_t margin_us = std::clamp(usual_us * 16 / produces, usual_us / 4, usual_us * 3);
+    return std::max(usual_us + margin_us, kToleratedUs);
+}
+
 }  // namespace
 
 void BackgroundRate::set_min_bytes_per_s(int64_t bytes_per_s) {
@@ -28,7 +34,7 @@ std::optional<int64_t> BackgroundRate::bytes_per_s() const {
 }
 
 void BackgroundRate::update(const Interval& interval) {
-    if (!interval.produce_mean_us) {
+    if (interval.produces == 0) {
         idle_ms_ += interval.duration_ms;
         return;
     }
@@ -38,16 +44,16 @@ void BackgroundRate::update(const Interval& interval) {
                         static_cast<double>(std::max<int64_t>(interval.duration_ms, 1));
     // The minimum is always allowed, so what it costs counts as normal.
     const bool is_baseline = used <= min_rate_ || (was_limited && rate_ <= min_rate_);
-    if (is_baseline) add_baseline_sample(*interval.produce_mean_us);
+    if (is_baseline) add_baseline_sample(interval.produce_mean_us);
     if (baseline_us_.size() < kMinBaselineSamples) return;
     const int64_t usual_us = usual_mean_us();
     // The baseline may date from a heavier load.
-    if (!is_baseline && *interval.produce_mean_us < usual_us / 2)
-        add_baseline_sample(*interval.produce_mean_us);
-    if (*interval.produce_mean_us > std::max(usual_us * 5 / 4, kToleratedUs)) {
+    if (!is_baseline && interval.produce_mean_us < usual_us / 2)
+        add_baseline_sample(interval.produce_mean_us);
+    if (interval.produce_mean_us > tolerated_mean_us(usual_us, interval.produces)) {
         if (!is_baseline) slow_down(used);
-    } else if (used >= rate_ * 3 / 4) {
-        speed_up();
+    } else {
+        speed_up(used);
     }
 }
 
@@ -70,7 +76,10 @@ void BackgroundRate::slow_down(double used) {
     rate_ = std::max(harmful / 2, min_rate_);
 }
 
-void BackgroundRate::speed_up() {
+void BackgroundRate::speed_up(double used) {
+    if (used < rate_ * 3 / 4) return;
+    // It is well past the rate that did harm, so that had another cause.
+    if (rate_ > safe_rate_ * 5 / 3) safe_rate_ = std::numeric_limits<double>::infinity();
     rate_ = std::clamp(safe_rate_, rate_ * kSlowGrowth, rate_ * kQuickGrowth);
 }
 

@@ -14,7 +14,8 @@ class BackgroundRate {
 
     struct Interval {
         int64_t duration_ms = 0;
-        std::optional<int64_t> produce_mean_us;  // nullopt: there was no produce
+        int64_t produces = 0;
+        int64_t produce_mean_us = 0;
         int64_t background_bytes = 0;
     };
 
@@ -29,7 +30,7 @@ class BackgroundRate {
     void add_baseline_sample(int64_t mean_us);
     int64_t usual_mean_us() const;
     void slow_down(double used);
-    void speed_up();
+    void speed_up(double used);
 
     double min_rate_ = kDefaultMinBytesPerSecond;
     double rate_ = min_rate_;

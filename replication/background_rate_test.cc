@@ -26,7 +26,7 @@ class BackgroundRateTest : public ::testing::Test {
         for (int i = 0; i < intervals; ++i) {
             const int64_t used = std::min(rate.bytes_per_s().value_or(demand), demand);
             const bool stalls = used > spare;
-            rate.update({250, stalls ? 10 * usual_us : usual_us, used / 4});
+            rate.update({250, 100, stalls ? 10 * usual_us : usual_us, used / 4});
             totals.stalls += stalls;
             totals.mean_rate += used / intervals;
         }
@@ -43,9 +43,9 @@ TEST_F(BackgroundRateTest, ThereIsNoLimitWithoutProduces) {
     EXPECT_EQ(rate.bytes_per_s(), std::nullopt);
     run(1);
     EXPECT_EQ(rate.bytes_per_s(), kMinRate);
-    rate.update({1000, std::nullopt, 0});
+    rate.update({.duration_ms = 1000});
     EXPECT_EQ(rate.bytes_per_s(), kMinRate);
-    rate.update({1000, std::nullopt, 0});
+    rate.update({.duration_ms = 1000});
     EXPECT_EQ(rate.bytes_per_s(), std::nullopt);
 }
 
@@ -91,9 +91,23 @@ TEST_F(BackgroundRateTest, ForgetsTheLatencyOfAHeavierLoad) {
 TEST_F(BackgroundRateTest, YieldsToProducesThatAreOnlyALittleSlower) {
     for (int i = 0; i < 200; ++i) {
         const int64_t used = rate.bytes_per_s().value_or(0);
-        rate.update({250, used > 20 * kMiB ? usual_us * 4 / 3 : usual_us, used / 4});
+        rate.update({250, 100, used > 20 * kMiB ? usual_us * 4 / 3 : usual_us, used / 4});
         ASSERT_LE(rate.bytes_per_s(), 25 * kMiB);
     }
+}
+
+TEST_F(BackgroundRateTest, TheJitterOfSingleProducesDoesNotHoldItDown) {
+    for (int i = 0; i < 30; ++i)
+        rate.update({250, 1, usual_us * (1 + i % 3), rate.bytes_per_s().value_or(0) / 4});
+    EXPECT_GE(rate.bytes_per_s(), 100 * kMiB);
+}
+
+TEST_F(BackgroundRateTest, GrowsQuicklyAgainOncePastTheHarmfulRate) {
+    spare = 5 * kMiB;
+    run(50);
+    spare = demand;
+    run(50);
+    EXPECT_GE(rate.bytes_per_s(), 100 * kMiB);
 }
 
 TEST_F(BackgroundRateTest, DoesNotGrowWhileItIsUnused) {

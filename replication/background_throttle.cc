@@ -19,13 +19,11 @@ void BackgroundThrottle::tick(const io::Shard& shard) {
 }
 
 void BackgroundThrottle::end_interval(base::InstantMs now) {
-    BackgroundRate::Interval interval{
-        .duration_ms = now - std::exchange(interval_began_, now).value_or(now),
-        .produce_mean_us = std::nullopt,
-        .background_bytes = std::exchange(interval_bytes_, 0)};
-    if (const Produces produces = std::exchange(interval_produces_, {}); produces.count > 0)
-        interval.produce_mean_us = produces.total_us / produces.count;
-    rate_.update(interval);
+    const Produces produces = std::exchange(interval_produces_, {});
+    rate_.update({.duration_ms = now - std::exchange(interval_began_, now).value_or(now),
+                  .produces = produces.count,
+                  .produce_mean_us = produces.total_us / std::max<int64_t>(produces.count, 1),
+                  .background_bytes = std::exchange(interval_bytes_, 0)});
 }
 
 base::InstantMs BackgroundThrottle::spend(uint64_t bytes, base::InstantMs now) {

@@ -210,8 +210,12 @@ base::Result<std::optional<Chunk>> Feed::next_chunk(Entry& entry, const Partitio
 
 base::Status Feed::measure(Entry& entry, const Partition& here) {
     const auto message_bytes = static_cast<uint32_t>(options_.message_bytes);
+    // The ends of catch-ups don't yield, so the partitions of a stream share one message's worth.
+    constexpr size_t min_share_bytes = 32 << 10;
+    const auto share_bytes =
+        static_cast<uint32_t>(std::max(message_bytes / entries_.size(), min_share_bytes));
     const uint32_t near_bytes =
-        yields(here) ? std::min(message_bytes, options_.near_bytes) : options_.near_bytes;
+        yields(here) ? std::min(share_bytes, options_.near_bytes) : options_.near_bytes;
     if (DiskRead(here, entry.next, message_bytes, DiskRead::Extent::records).is_needed() ||
         DiskRead(here, entry.next, near_bytes, DiskRead::Extent::headers).is_needed()) {
         entry.distance = Entry::far;

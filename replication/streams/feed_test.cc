@@ -229,6 +229,24 @@ TEST_F(YieldingFeedTest, CatchUpGainsOnAProducerAboveThatRate) {
     EXPECT_LE(catch_up(b, [&] { append(kBatchBytes / 2); }), 1200ms);
 }
 
+TEST_F(YieldingFeedTest, ManySmallCatchUpsKeepToThatRateToo) {
+    constexpr int count = 16, batches_each = 4;
+    const auto first = id;
+    for (int i = 1; i <= count; ++i) {
+        id = TestBroker::partition(i);
+        open();
+        for (int batch = 0; batch < batches_each; ++batch) append(kBatchBytes);
+        attach(b);
+    }
+    for (int turn = 0; turn < 100; ++turn) {
+        shards.settle();
+        b.take();
+    }
+    EXPECT_LT(b.held.size(), count * batches_each * kBatchBytes / 4) << "no time has passed";
+    for (int i = 1; i <= count; ++i) (*partitions.find(TestBroker::partition(i)))->abandon();
+    id = first;
+}
+
 TEST_F(YieldingFeedTest, AFollowerInSyncDoesNotYield) {
     for (int i = 0; i < 4; ++i) append(kBatchBytes);  // beyond near_bytes
     EXPECT_EQ(catch_up(a), 0ms);
