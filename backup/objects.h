@@ -23,6 +23,7 @@ class Objects {
         : store_(store), keys_(keys), sleep_(std::move(sleep)) {}
 
     const tiering::KeyRing& keys() const { return keys_; }
+    Objects with_keys(const tiering::KeyRing& keys) const { return {store_, keys, sleep_}; }
 
     /// Seals and writes it, and returns the object's size. After a lost response, `if_absent` may
     /// fail because of its own write.

@@ -13,6 +13,15 @@ namespace {
 constexpr base::InstantMs kMaxFetchWaitMs = 30'000;
 constexpr std::chrono::milliseconds kEmptyFetchDelay{50};
 
+bool are_intact_and_ordered(base::View batches) {
+    base::Offset next = 0;
+    while (const auto batch = kafka::take_batch(batches)) {
+        if (!batch->crc_ok() || batch->base_offset() < next) return false;
+        next = batch->next_offset();
+    }
+    return true;
+}
+
 class PartitionCopier {
   public:
     PartitionCopier(const CopyContext& context, const metadata::Topic& topic,
@@ -121,10 +130,28 @@ class PartitionCopier {
         return base::ok();
     }
 
+    /// A batch's checksum omits its base offset, so a gap before it may be damage. Then it overlaps
+    /// the next batch, or is not found at that offset.
+    base::Status confirm_offset(const kafka::BatchView& batch) const {
+        const auto again = fetch(batch.base_offset());
+        if (absl::IsOutOfRange(again.status())) return corrupt();
+        RETURN_IF_ERROR(again.status());
+        base::View rest = *again;
+        const auto first = kafka::take_batch(rest);
+        return first && std::ranges::equal(first->bytes(), batch.bytes()) ? base::ok() : corrupt();
+    }
+
     base::Status add(base::View batches) {
+        if (!are_intact_and_ordered(batches)) return corrupt();
         const base::Offset from = next_;
         while (const auto batch = kafka::take_batch(batches)) {
-            if (!batch->crc_ok() || batch->next_offset() <= next_) return corrupt();
+            const bool may_straddle = batch->count() == 0 || next_ == copy_.start();
+            if (batch->next_offset() <= next_ || (batch->base_offset() < next_ && !may_straddle))
+                return corrupt();
+            if (batches.empty() && batch->base_offset() > next_ && batch->count() > 0) {
+                if (next_ > from) break;  // the next fetch has it again, with its successor
+                RETURN_IF_ERROR(confirm_offset(*batch));
+            }
             next_ = std::min(batch->next_offset(), ends_.end);
             if (batch->count() > 0 && batch->base_offset() < ends_.end)
                 RETURN_IF_ERROR(add(*batch));

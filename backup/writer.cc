@@ -40,6 +40,16 @@ bool has_only_new_disks(const metadata::Image& before, const metadata::Image& no
     return !old_dirs.empty();
 }
 
+/// Of a backup that can be read.
+base::Result<bool> has_current_key(const Objects& objects, int64_t id) {
+    if (!objects.keys().has_other_keys()) return true;
+    const tiering::KeyRing keys = objects.keys().without_other_keys();
+    Objects limited = objects.with_keys(keys);
+    const base::Status status = read_manifest(limited, id).status();
+    if (status.ok() || is_unreadable(status)) return status.ok();
+    return status;
+}
+
 }  // namespace
 
 base::Result<Manifest> Writer::create(bool full) {
@@ -112,6 +122,9 @@ base::Status Writer::load_parent(int64_t id, const metadata::Image& image) {
                         "cluster.id\nRestore that backup. Or, to go on and let it expire: moldau "
                         "backup create --full",
                         id));
+    // Otherwise all later backups would need the old key.
+    ASSIGN_OR_RETURN(const bool can_share, has_current_key(objects_, id));
+    if (!can_share) return base::ok();
     draft_.parent_nonce = parent->nonce();
     for (const auto& topic : parent->topics()) draft_.topics[topic.id()] = {};
     return for_each_parallel(

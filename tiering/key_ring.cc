@@ -86,6 +86,12 @@ base::Result<KeyRing> KeyRing::parse(std::string_view text) {
     return ring;
 }
 
+KeyRing KeyRing::without_other_keys() const {
+    KeyRing ring = *this;
+    if (has_other_keys()) ring.keys_.resize(1);
+    return ring;
+}
+
 void KeyRing::seal(base::Bytes& object, const SealedPlace& place) const {
     CHECK(is_encrypted(place.key) == encrypts()) << place.key;
     if (encrypts()) {

@@ -26,6 +26,9 @@ class KeyRing {
     static std::string new_key();
 
     bool encrypts() const { return !keys_.empty(); }
+    bool has_other_keys() const { return keys_.size() > 1; }
+    /// Has only the key that encrypts.
+    KeyRing without_other_keys() const;
     /// Seals, in place, the bytes of an object from `place.position` to its end.
     void seal(base::Bytes& object, const SealedPlace&) const;
     /// The reverse, of those bytes alone. kDataLoss if they are damaged or belong elsewhere;

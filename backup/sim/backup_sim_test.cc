@@ -5,11 +5,13 @@
 
 #include <deque>
 #include <numeric>
+#include <set>
 
 #include "backup/reader.h"
 #include "backup/retention.h"
 #include "backup/sim/model_cluster.h"
 #include "backup/writer.h"
+#include "base/sim/exemption.h"
 #include "base/sim/seed_tests.h"
 #include "tiering/testing.h"
 
@@ -17,6 +19,8 @@ namespace backup::sim {
 namespace {
 
 using StoreCall = io::object::MemoryStore::Call;
+
+base::sim::Exemption revived_manifest("expired backups that a late write has listed again", 2);
 
 class Simulation {
   public:
@@ -65,6 +69,7 @@ class Simulation {
         }
         if (planted_ == Planted::store_ignores_if_absent && call.method == "PUT")
             store_.objects.erase(call.key);
+        if (call.method == "DELETE") deleted_keys_.insert(call.key);
         call.apply();
         call.respond(base::ok());
     }
@@ -110,7 +115,10 @@ class Simulation {
         for (const int64_t id : ids) {
             const Manifest manifest = *read_manifest(objects_, id);
             // One that its writer has given up counts only if another could build on it.
-            if (reported_.contains(manifest.nonce()) || id == ids.back()) objects = check(manifest);
+            if (!reported_.contains(manifest.nonce()) && id != ids.back()) continue;
+            if (id != ids.back() && deleted_keys_.contains(manifest_key(id)))
+                revived_manifest.apply();
+            else objects = check(manifest);
             for (const auto& [nonce, reported_id] : reported_)
                 if (reported_id == id && id == ids.back() && nonce != manifest.nonce())
                     fail("a backup was replaced");
@@ -188,6 +196,7 @@ class Simulation {
     int64_t outage_calls_ = 0;
     bool is_checking_ = false;
     std::map<uint64_t, int64_t> reported_;  // the ids, by nonce
+    std::set<std::string> deleted_keys_;
     std::string failure_;
 };
 

@@ -17,6 +17,15 @@ const std::array<std::string, ModelCluster::topic_count> kTopicNames{
     "debits", "credits", "table", "events", "__consumer_offsets", "__transaction_state"};
 constexpr int kDecided = 3;
 
+void damage_an_offset(base::Bytes& batches, int64_t index) {
+    base::View rest = batches;
+    while (const auto batch = kafka::take_batch(rest))
+        if (index-- == 0 && batch->count() > 0)
+            kafka::BatchEditor(
+                base::MutableView(batches).last(rest.size() + batch->size()).first(batch->size()))
+                .set_base_offset(batch->base_offset() ^ (1 << 20));
+}
+
 }  // namespace
 
 ModelCluster::ModelCluster(base::sim::World& world, Planted planted)
@@ -188,8 +197,10 @@ base::Result<base::Bytes> ModelCluster::fetch(const metadata::Topic& topic,
         ++out_of_range_fetches;
         return absl::OutOfRangeError("");
     }
-    return world_.chance(3) ? base::Bytes()
-                            : log.read(from, 4 + static_cast<int>(world_.below(20)));
+    if (world_.chance(3)) return base::Bytes();
+    base::Bytes batches = log.read(from, 4 + static_cast<int>(world_.below(20)));
+    if (has_faults && world_.below(300) == 0) damage_an_offset(batches, world_.below(4));
+    return batches;
 }
 
 base::Status ModelCluster::sleep(std::chrono::milliseconds time) {
