@@ -2,7 +2,7 @@
 moldau_library(cli_survey
     COLD
         client/access.cc client/kafka_client.cc client/socket.cc
-        cluster/describe.cc cluster/quorum.cc cluster/survey.cc
+        cluster/describe.cc cluster/quorum.cc cluster/backups.cc cluster/survey.cc
         local/process.cc
         terminal/common.cc terminal/files.cc terminal/output.cc
     DEPS base identity io kafka kafka_client config metadata tls nlohmann_json::nlohmann_json)
@@ -61,7 +61,7 @@ moldau_library(cli
         commands/topic_selection.cc terminal/client_arguments.cc
         commands/schema.cc commands/schema_changes.cc commands/schema_config.cc commands/schema_diff.cc
         commands/schema_import.cc
-        backups/backup_choice.cc backups/topic_restore.cc cluster/backups.cc commands/backup.cc commands/restore.cc
+        backups/backup_choice.cc backups/topic_restore.cc commands/backup.cc commands/restore.cc
         commands/link.cc commands/link_checks.cc commands/link_cut_over.cc
         links/link_check.cc links/link_flags.cc links/link_requests.cc links/link_reversal.cc links/link_verify.cc
         links/link_view.cc links/link_wait.cc links/log_cursor.cc links/rights_verify.cc links/source_survey.cc

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_split.h"
 #include "base/contains.h"
+#include "cli/cluster/backups.h"
 #include "cli/cluster/describe.h"
 #include "config/certificate_warnings.h"
 
@@ -44,6 +45,8 @@ base::Status ask(Witness& witness, const Access& access, Deadline deadline) {
         if (config.name == config::kCertificateWarnings)
             witness.certificate_warnings = absl::StrSplit(config.value, '\n', absl::SkipEmpty());
     }
+    if (!absl::IsFailedPrecondition(broker_with_backups(client).status()))
+        witness.backups = describe_backups(client, false);
     // Between two controllers there is none for a moment.
     const auto quorum = client.retry([&]() -> base::Result<Quorum> {
         auto described = describe_quorum(client);

@@ -8,6 +8,7 @@
 #include "cli/client/access.h"
 #include "cli/client/socket.h"
 #include "cli/cluster/quorum.h"
+#include "kafka/messages/backups.h"
 #include "kafka/messages/describe_cluster.h"
 
 namespace cli {
@@ -22,6 +23,7 @@ struct Witness {
     bool mixed = false;            // its controller listener takes connections without TLS too
     std::vector<std::string> certificate_warnings = {};
     std::string lost_majority = {};  // the cause and the remedy, if it knows of one
+    base::Result<kafka::DescribeBackupsResponse> backups = kafka::DescribeBackupsResponse();
 
     bool answers() const { return silence.empty(); }
 };

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
-#include "cli/cluster/backups.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/health.h"
 #include "cli/cluster/overview.h"
@@ -16,8 +15,6 @@ namespace cli {
 namespace {
 
 struct ClusterStatus {
-    using Backups = base::Result<kafka::DescribeBackupsResponse>;
-
     Common common;
 
     base::Status run() const {
@@ -28,10 +25,9 @@ struct ClusterStatus {
         const Survey survey =
             cli::survey(named, access, common.timeout() * 2 / 5);  // twice, at most
         BalanceStatus balance;
-        Backups backups = kafka::DescribeBackupsResponse();
-        auto overview = read_overview(survey, access, deadline, balance, backups);
+        auto overview = read_overview(survey, access, deadline, balance);
         Health health = assess(survey, std::move(overview), balance);
-        add_backups(backups, health);
+        add_backups(survey, health);
         if (common.format == Format::json) print_json(health.json());
         else std::printf("%s\n", health.line(has_colour(STDOUT_FILENO)).c_str());
         std::fflush(stdout);  // the verdict stays first where both streams go into one pipe
@@ -47,12 +43,19 @@ struct ClusterStatus {
         return outcome(health);
     }
 
-    static void add_backups(const Backups& backups, Health& health) {
+    static void add_backups(const Survey& survey, Health& health) {
+        const Witness* best = survey.best();
+        if (best == nullptr) return;
+        auto backups = best->backups;
         if (!backups.ok()) {
             health.backups.problem = "the state of the backups is unknown";
             health.backups.advice = "For the cause: moldau backup list";
             return;
         }
+        for (const Witness& broker : survey.witnesses)
+            if (broker.backups.ok() && !broker.backups->bucket_error.empty())
+                backups->bucket_error =
+                    "at " + broker.address.text() + ", " + broker.backups->bucket_error;
         health.backups = kafka::backup_status(*backups, io::wall_clock());
         if (const auto* last = kafka::last_good_backup(*backups))
             health.last_backup_ms = last->time_ms;
@@ -80,15 +83,12 @@ struct ClusterStatus {
 
     /// From the broker that knows most.
     static base::Result<ClusterOverview> read_overview(const Survey& survey, const Access& access,
-                                                       Deadline deadline, BalanceStatus& balance,
-                                                       Backups& backups) {
+                                                       Deadline deadline, BalanceStatus& balance) {
         const Witness* best = survey.best();
         if (best == nullptr) return base::unavailable("no broker answers");
         ASSIGN_OR_RETURN(KafkaClient client,
                          KafkaClient::connect(best->address.text(), access, deadline));
         if (best->quorum) balance = balance_status_or_empty(client, kafka::BalanceQuery::plan);
-        if (!absl::IsFailedPrecondition(broker_with_backups(client).status()))
-            backups = describe_backups(client, false);
         ClusterOverview overview;
         if (best->quorum || !best->quorum_known) {
             ASSIGN_OR_RETURN(overview,

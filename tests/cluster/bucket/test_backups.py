@@ -117,6 +117,17 @@ def test_damage_is_found_and_never_restored(single, store):
     assert single.consume("events") == OLD
 
 
+def test_a_backup_after_a_change_of_the_key_does_not_need_the_old_one(single, tmp_path):
+    single.end()
+    tiered.key_setting(tmp_path / "keys", "b", "a")
+    single.serve()
+    single.back_up()
+    third = single.back_up()
+    assert third["uploaded_bytes"] < third["bytes"] / 4
+    tiered.key_setting(tmp_path / "keys", "b")
+    single.offline("backup", "verify", third["id"])
+
+
 def test_a_restore_overwrites_nothing(single, store, tmp_path):
     assert "has data in" in single.offline("restore", "node", code=ERROR).err
     assert "nothing to restore" in single.offline("restore", "node", "--if-blank").out
@@ -240,10 +251,18 @@ def test_the_schedule_and_retention_and_their_status(cluster):
     (cluster.folder / "bucket").rename(cluster.folder / "unmounted")
     (cluster.folder / "bucket").mkdir()
     assert "mount its folder" in cluster("backup", "create", code=ERROR).err
-    wait_until(lambda: "can't be listed" in cluster("cluster", "status").err, "the status warns")
+    wait_until(lambda: "mount its folder" in cluster("cluster", "status").err, "the status warns")
     verified = moldau("backup", "verify", "--from", "unmounted", "--set", "bucket.key.file=bucket.key",
                       cwd=cluster.folder)
     assert "is intact" in verified.out, verified
+
+
+def test_status_names_the_one_broker_with_a_wrong_bucket(site, tmp_path):
+    site.kill(2)
+    site.add_properties(2, f"bucket.url={tmp_path}/typo\n")
+    site.serve(2)
+    wait_until(lambda: f"unusable: at {site.address(2)}" in moldau("cluster", "status", "-b", site.address(0)).err,
+               "the status warns")
 
 
 def test_a_backup_needs_a_bucket_and_a_key(cluster, store):
