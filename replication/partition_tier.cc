@@ -208,6 +208,9 @@ std::optional<replica::Cut> PartitionTier::cut() const {
 base::Offset PartitionTier::retention_limit() const {
     const bool waits_for_uploads = partition_.options_.has_local_retention || tier_.has_records();
     const base::Offset committed = partition_.high_watermark();
+    // Until the manifest is found, the bucket may be a stale copy that lacks the records.
+    if (leader_ && tier_.has_records() && !leader_->archiver->manifest())
+        return std::min(committed, tier_.start);
     return waits_for_uploads ? std::min(committed, tier_.covered_end()) : committed;
 }
 

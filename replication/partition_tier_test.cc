@@ -85,6 +85,22 @@ TEST_F(PartitionTierTest, NothingLeavesTheDiskWhileTheStoreIsDown) {
     EXPECT_TRUE(figures.writes_fail);
 }
 
+TEST_F(PartitionTierTest, UploadedSegmentsStayOnDiskWhileTheManifestIsMissing) {
+    append("", 3);
+    shards.settle();
+    partition->roll();
+    partition->maintain(0);
+    shards.settle();
+    ASSERT_EQ(assignment.tier.end, 3);
+    const auto uploaded = std::exchange(objects.objects, {});
+    elect(1, false);
+    maintain();
+    EXPECT_EQ(partition->log().start(), 0);
+    objects.objects = uploaded;
+    maintain();
+    EXPECT_EQ(partition->log().start(), 3);
+}
+
 TEST_F(PartitionTierTest, ASegmentIsUploadedOnceItsTransactionsHaveEnded) {
     write(5, 0);
     close_segment();

@@ -41,14 +41,14 @@ def test_a_partition_that_the_balancer_has_moved_keeps_its_tier_and_its_backup(s
         return site("topic", "describe", "events", "-o", "json").json[0]["partitions"][0]["replicas"]
 
     with Site(tmp_path / "site", store) as site:
-        site.configure("default.replication.factor=1\nmin.insync.replicas=1\nbalancer.settle.ms=0")
+        site.configure("default.replication.factor=1\nmin.insync.replicas=1\nbalancer.enable=true\nbalancer.settle.ms=0")
         site.serve()
         tiered.create(site, "events")
         site.produce("events", VALUES, "--batch", 10)
         site.wait_until_off_disk("events")
         site.back_up()
         (old,) = replicas()
-        site("controller", "remove", old, "--yes")
+        site("controller", "remove", old)
         site("broker", "alter", old, "--set", "broker.leaving=true")
         wait_until(lambda: old not in replicas(), "the replica has moved")
         assert site.consume("events") == VALUES
