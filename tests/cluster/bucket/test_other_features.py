@@ -56,7 +56,7 @@ def test_a_partition_that_the_balancer_has_moved_keeps_its_tier_and_its_backup(s
         assert backup["uploaded_bytes"] < backup["bytes"] / 4
 
         site.destroy()
-        site.restore()
+        site.restore("--brokers", "0,1,2")
         assert site.consume("events") == VALUES
 
 
