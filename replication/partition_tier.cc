@@ -116,10 +116,9 @@ kafka::Outcome<storage::LogRead> PartitionTier::read(base::Offset from, base::Of
 }
 
 storage::AbortedSearch PartitionTier::aborted(base::Offset from, base::Offset& to) const {
-    const auto block =
-        leader_ ? leader_->reader.block_at(leader_->view(), from).value_or(nullptr) : nullptr;
-    to = block ? std::min(to, block->end()) : from;
-    return block ? block->aborted(from, to) : storage::AbortedSearch();
+    if (leader_) return leader_->reader.aborted(leader_->view(), from, to);
+    to = from;
+    return {};
 }
 
 kafka::Outcome<std::optional<PartitionTier::Search>> PartitionTier::try_search(

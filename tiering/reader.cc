@@ -97,6 +97,16 @@ base::Result<storage::LogRead> Reader::read(const TierView& view, base::Offset f
     return records;
 }
 
+storage::AbortedSearch Reader::aborted(const TierView& view, base::Offset from, base::Offset& to) {
+    Located located;
+    const auto block = reported(load(view, from, located)).value_or(nullptr);
+    to = block ? std::min(to, block->end()) : from;
+    if (!block) return {};
+    // The look-up has reserved the block again, though its records have been read.
+    if (to == block->end()) context_.cache.finish(located.key, located.block);
+    return block->aborted(from, to);
+}
+
 void Reader::read_ahead(const TierView& view, base::Offset from) {
     for (size_t i = 0; i < context_.limits.read_ahead_blocks; ++i) {
         const auto next = locate(view, from);

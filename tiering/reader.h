@@ -30,6 +30,8 @@ class Reader {
 
     /// The block that has the offset, which must not be below the tier's start.
     Lookup<Block> block_at(const TierView&, base::Offset);
+    /// Lowers `to` to the end of the block that has `from`, or to `from` if that is not loaded.
+    storage::AbortedSearch aborted(const TierView&, base::Offset from, base::Offset& to);
     /// See Block::read(). Sequential reads start the downloads of the next blocks.
     base::Result<storage::LogRead> read(const TierView&, base::Offset from, base::Offset limit,
                                         uint32_t max_bytes, bool at_least_one);

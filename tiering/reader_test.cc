@@ -54,6 +54,18 @@ TEST_F(ReaderTest, ASequentialReaderDownloadsEachBlockOnceAndAhead) {
     EXPECT_EQ(downloads, 20);
 }
 
+TEST_F(ReaderTest, AReadCommittedReaderDoesNotWaitForRoomInTheCache) {
+    upload();
+    ASSERT_EQ(read(0)->next, 2);
+    for (base::Offset offset = 2; offset < 80; offset += 2) {
+        const TierView current{tier, archiver->manifest()};
+        base::Offset next = reader.read(current, offset, 80, 0, true)->next;
+        reader.aborted(current, offset, next);
+        ASSERT_EQ(next, offset + 2);
+        shards.settle();
+    }
+}
+
 TEST_F(ReaderTest, AReadStopsAtItsLimits) {
     upload();
     EXPECT_EQ(read(1, 1000)->next, 4);
