@@ -6,7 +6,7 @@
 
 #include "absl/synchronization/mutex.h"
 #include "app/host_paths.h"
-#include "cli/commands/shell.h"
+#include "cli/commands/shell/shell.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/exhaustion.h"
 #include "cli/terminal/output.h"

@@ -37,44 +37,49 @@ moldau_library(cli
         records/acquired_records.cc records/share_loop.cc records/share_member.cc records/share_sessions.cc
         terminal/record_text.cc terminal/time_text.cc
     COLD
+        backups/backup_choice.cc backups/topic_restore.cc
         client/profile.cc
-        cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/brokers.cc cluster/features.cc
-        cluster/overview.cc
-        cluster/fetch.cc cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/look.cc cluster/offsets.cc
-        cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc cluster/tokens.cc cluster/topics.cc
-        cluster/group_report.cc cluster/transactions.cc cluster/users.cc
-        cluster/balance.cc cluster/balance_view.cc cluster/balance_wait.cc cluster/voters.cc
-        commands/balance.cc commands/cluster_resize.cc commands/local_scaling.cc
-        commands/acl.cc commands/acl_common.cc commands/acl_explain.cc commands/audit.cc commands/broker.cc
-        commands/broker_decommission.cc commands/broker_drain.cc commands/certificate.cc commands/cluster.cc
-        commands/cluster_features.cc commands/completion.cc commands/config.cc commands/config_explain.cc
-        commands/config_migrate.cc commands/consume.cc commands/controller.cc commands/controller_transfer.cc
-        commands/group.cc commands/group_seek.cc commands/group_view.cc commands/local.cc commands/local_links.cc
-        commands/local_status.cc commands/metrics.cc commands/offset_changes.cc commands/options.cc
-        commands/partition.cc commands/partition_moves.cc commands/partition_set_aside.cc commands/produce.cc
-        commands/profile.cc commands/quota.cc commands/serve.cc commands/token.cc commands/topic.cc
-        commands/topic_trim.cc commands/topic_view.cc commands/transaction.cc commands/usage.cc commands/user.cc
-        cluster/user_dump.cc commands/user_import.cc
-        commands/controller_recover.cc commands/wait.cc
-        cluster/deleted_topics.cc commands/topic_undelete.cc
-        cluster/log_dirs.cc commands/broker_alter.cc commands/config_changes.cc commands/topic_alter.cc
-        commands/topic_selection.cc terminal/client_arguments.cc
-        commands/schema.cc commands/schema_changes.cc commands/schema_config.cc commands/schema_diff.cc
-        commands/schema_import.cc
-        backups/backup_choice.cc backups/topic_restore.cc commands/backup.cc commands/restore.cc
-        commands/link.cc commands/link_checks.cc commands/link_cut_over.cc
-        links/link_check.cc links/link_flags.cc links/link_requests.cc links/link_reversal.cc links/link_verify.cc
-        links/link_view.cc links/link_wait.cc links/log_cursor.cc links/rights_verify.cc links/source_survey.cc
-        commands/link_reverse.cc links/reversal_plan.cc
+        cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/balance.cc cluster/balance_view.cc
+        cluster/balance_wait.cc cluster/brokers.cc cluster/deleted_topics.cc cluster/features.cc cluster/fetch.cc
+        cluster/group_report.cc cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/log_dirs.cc cluster/look.cc
+        cluster/offsets.cc cluster/overview.cc cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc
+        cluster/tokens.cc cluster/topics.cc cluster/transactions.cc cluster/user_dump.cc cluster/users.cc
+        cluster/voters.cc
+        commands/backups/backup.cc commands/backups/restore.cc
+        commands/cluster/balance.cc commands/cluster/broker.cc commands/cluster/broker_alter.cc
+        commands/cluster/broker_decommission.cc commands/cluster/broker_drain.cc commands/cluster/cluster.cc
+        commands/cluster/cluster_features.cc commands/cluster/cluster_resize.cc commands/cluster/controller.cc
+        commands/cluster/controller_recover.cc commands/cluster/controller_transfer.cc commands/cluster/wait.cc
+        commands/common/config_changes.cc commands/common/offset_changes.cc commands/common/options.cc
+        commands/groups/group.cc commands/groups/group_seek.cc commands/groups/group_view.cc
+        commands/links/link.cc commands/links/link_checks.cc commands/links/link_cut_over.cc
+        commands/links/link_reverse.cc
+        commands/local/local.cc commands/local/local_links.cc commands/local/local_logs.cc
+        commands/local/local_scaling.cc commands/local/local_status.cc
+        commands/node/config.cc commands/node/config_explain.cc commands/node/config_migrate.cc commands/node/metrics.cc
+        commands/node/serve.cc
+        commands/records/consume.cc commands/records/produce.cc commands/records/transaction.cc
+        commands/schemas/schema.cc commands/schemas/schema_changes.cc commands/schemas/schema_config.cc
+        commands/schemas/schema_diff.cc commands/schemas/schema_import.cc
+        commands/security/acl.cc commands/security/acl_common.cc commands/security/acl_explain.cc
+        commands/security/audit.cc commands/security/certificate.cc commands/security/quota.cc
+        commands/security/token.cc commands/security/user.cc commands/security/user_import.cc
+        commands/shell/completion.cc commands/shell/profile.cc commands/shell/usage.cc
+        commands/topics/partition.cc commands/topics/partition_moves.cc commands/topics/partition_set_aside.cc
+        commands/topics/topic.cc commands/topics/topic_alter.cc commands/topics/topic_selection.cc
+        commands/topics/topic_trim.cc commands/topics/topic_undelete.cc commands/topics/topic_view.cc
         help/completion.cc help/page.cc help/suggestions.cc help/tree.cc
-        local/bucket.cc local/cluster.cc local/faults.cc local/folder.cc local/foreground.cc local/port.cc local/security.cc
-        local/discovery.cc local/port_claim.cc local/properties.cc local/variables.cc commands/local_logs.cc
+        links/link_check.cc links/link_flags.cc links/link_requests.cc links/link_reversal.cc links/link_verify.cc
+        links/link_view.cc links/link_wait.cc links/log_cursor.cc links/reversal_plan.cc links/rights_verify.cc
+        links/source_survey.cc
+        local/bucket.cc local/cluster.cc local/discovery.cc local/faults.cc local/folder.cc local/foreground.cc
+        local/port.cc local/port_claim.cc local/properties.cc local/security.cc local/variables.cc
         node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc
         node/image_users.cc node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc partitions/reassign.cc
         partitions/retention.cc partitions/set_aside_records.cc
-        terminal/command.cc terminal/exhaustion.cc terminal/password.cc terminal/progress.cc terminal/prompt.cc
-        terminal/option_units.cc terminal/secret_arguments.cc terminal/signals.cc
+        terminal/client_arguments.cc terminal/command.cc terminal/exhaustion.cc terminal/option_units.cc
+        terminal/password.cc terminal/progress.cc terminal/prompt.cc terminal/secret_arguments.cc terminal/signals.cc
     APART ${help_texts}
     DEPS
         cli_schemas cli_survey config metadata replication broker controller_rpc absl::strings absl::status absl::time

@@ -1,0 +1,190 @@
+// restore node and restore topic.
+#include <cstdio>
+#include <nlohmann/json.hpp>
+
+#include "base/broker_list.h"
+#include "broker/backup/node_restore.h"
+#include "cli/backups/backup_choice.h"
+#include "cli/backups/topic_restore.h"
+#include "cli/commands/common/options.h"
+#include "cli/terminal/prompt.h"
+#include "metadata/partition_state.h"
+
+namespace cli {
+namespace {
+
+struct RestoreCommand {
+    Common common;
+    BackupChoice choice;
+    bool dry_run = false;
+    bool yes = false;
+
+    void add_options(CLI::App& command) {
+        add_bucket_options(command, choice);
+        command.add_option("--backup", choice.backup,
+                           "An id, latest, or a time: then the last one up to it");
+        command.add_flag("--dry-run", dry_run, "Show the plan, and change nothing");
+        command.add_flag("-y,--yes", yes, "Don't ask for confirmation on a terminal");
+    }
+
+    /// Shows the plan. Returns whether to carry it out.
+    base::Result<bool> approve(const backup::Manifest& manifest, const std::string& plan,
+                               std::vector<std::string> warnings) const {
+        if (common.format == Format::table)
+            std::printf("%s\n%s", backup_text(manifest).c_str(), plan.c_str());
+        std::fflush(stdout);
+        warnings.push_back(incomplete_warning(manifest));
+        for (const std::string& warning : warnings)
+            if (!warning.empty()) print_warning(warning);
+        if (!dry_run && !yes && is_interactive()) RETURN_IF_ERROR(confirm("Restore it?"));
+        return !dry_run;
+    }
+};
+
+struct RestoreNode : RestoreCommand {
+    std::vector<int32_t> brokers;
+    bool if_blank = false;
+
+    base::Status run() const {
+        base::Status status = restore();
+        if (!absl::IsAlreadyExists(status)) return status;
+        if (!if_blank)
+            return base::precondition(base::message(status) +
+                                      "\nNothing was changed. A restore makes a new cluster: it "
+                                      "needs empty directories, an "
+                                      "unused bucket.url, and the old nodes stopped.\nIf only this "
+                                      "node has lost its disk, just "
+                                      "start it: it copies its replicas from the others.");
+        if (common.format == Format::json)
+            print_json({{"restored", false}, {"skipped", base::message(status)}});
+        else std::printf("nothing to restore: %s\n", base::message(status).c_str());
+        return base::ok();
+    }
+
+    base::Status restore() const {
+        ASSIGN_OR_RETURN(const auto properties, choice.configuration.read());
+        const broker::Settings settings = broker::settings_from(properties);
+        RETURN_IF_ERROR(broker::check_blank(settings));
+        ASSIGN_OR_RETURN(const std::string running_cluster, broker::check_first_restore(settings));
+        ASSIGN_OR_RETURN(const auto source, choice.open());
+        ASSIGN_OR_RETURN(auto manifest, choice.find(*source));
+        std::vector<base::BrokerId> ids;
+        for (const int32_t id : brokers) ids.push_back({id});
+        ASSIGN_OR_RETURN(const auto plan,
+                         broker::plan_restore(settings, *source, std::move(manifest),
+                                              std::move(ids), running_cluster));
+        ASSIGN_OR_RETURN(const bool restores,
+                         approve(plan->manifest, plan_text(settings, *plan), plan->warnings));
+        if (restores) {
+            ReadProgress progress("restoring", broker::total_bytes(plan->replicas) +
+                                                   broker::total_bytes(plan->tiers));
+            RETURN_IF_ERROR(broker::restore_node(settings, *source, *plan, progress.callback()));
+        }
+        if (common.format == Format::json) print_json(plan_json(settings, *plan, restores));
+        else if (restores)
+            std::printf(
+                "restored node %d. Run this on every other node with --backup %s, then start them "
+                "all.\n",
+                settings.id.value, std::to_string(plan->manifest.id()).c_str());
+        return base::ok();
+    }
+
+    static std::string size_text(const std::vector<broker::RestorePlan::Partition>& partitions) {
+        return counted(std::ssize(partitions), "partition") + ", " +
+               bytes_text(static_cast<int64_t>(broker::total_bytes(partitions)));
+    }
+
+    static std::string plan_text(const broker::Settings& settings,
+                                 const broker::RestorePlan& plan) {
+        std::string text = "new cluster " + plan.target.cluster_id + " with brokers " +
+                           base::broker_list(plan.target.brokers) + " and " +
+                           counted(plan.manifest.topics_size(), "topic") + "\n";
+        const std::string node = "node " + std::to_string(settings.id.value);
+        text += node + " gets " + (settings.id == plan.founder ? "the metadata and " : "") +
+                size_text(plan.replicas) + "\n";
+        if (!plan.tiers.empty())
+            text +=
+                node + " copies the tiers to the new bucket.url: " + size_text(plan.tiers) + "\n";
+        return text +
+               "a backup has no nodes' options, keys or secrets: they come from this "
+               "configuration\n";
+    }
+
+    static Json plan_json(const broker::Settings& settings, const broker::RestorePlan& plan,
+                          bool restored) {
+        return {{"backup", backup_json(backup::summary_of(plan.manifest))},
+                {"cluster", plan.target.cluster_id},
+                {"brokers", metadata::plain_ids(plan.target.brokers)},
+                {"node", settings.id.value},
+                {"replicas", plan.replicas.size()},
+                {"replica_bytes", broker::total_bytes(plan.replicas)},
+                {"tier_bytes", broker::total_bytes(plan.tiers)},
+                {"warnings", plan.warnings},
+                {"restored", restored}};
+    }
+};
+
+struct RestoreTopic : RestoreCommand {
+    std::string name;
+    std::string new_name;
+    std::vector<std::string> options;
+
+    base::Status run() const {
+        ASSIGN_OR_RETURN(const auto source, choice.open());
+        ASSIGN_OR_RETURN(const auto manifest, choice.find(*source));
+        ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
+        ASSIGN_OR_RETURN(const auto plan, TopicRestore::plan(source->objects(), manifest, client,
+                                                             name, new_name, options));
+        const std::string text = "new topic " + displayable(new_name) + " with " +
+                                 counted(plan.topic.partitions, "partition") +
+                                 " gets the committed records of " + displayable(name) + ", " +
+                                 bytes_text(static_cast<int64_t>(plan.bytes)) +
+                                 ", at new offsets\n";
+        ASSIGN_OR_RETURN(const bool restores, approve(manifest, text, {}));
+        int64_t records = 0;
+        if (restores) {
+            ASSIGN_OR_RETURN(records, plan.run(source->objects(), common,
+                                               ReadProgress("restoring", plan.bytes).callback()));
+        }
+        if (common.format == Format::json)
+            print_json({{"backup", backup_json(backup::summary_of(manifest))},
+                        {"topic", new_name},
+                        {"partitions", plan.topic.partitions},
+                        {"bytes", plan.bytes},
+                        {"records", records},
+                        {"restored", restores}});
+        else if (restores) std::printf("restored %s\n", counted(records, "record").c_str());
+        return base::ok();
+    }
+};
+
+}  // namespace
+
+void add_restore(CLI::App& app, Chosen& chosen) {
+    CLI::App* group =
+        add_command_group(app, "restore", "Restore a cluster or a topic from a backup");
+    auto [node, node_options] = add_command<RestoreNode>(
+        *group, chosen, "node",
+        "Write a backup into a blank node; run it on every node of the new cluster");
+    node_options->add_options(*node);
+    node->get_option("--from")->required();
+    add_format_option(*node, node_options->common);
+    node->add_option("--brokers", node_options->brokers,
+                     "The ids of the new cluster's brokers (default: the backup's)")
+        ->delimiter(',')
+        ->check(at_least(0));
+    node->add_flag(
+        "--if-blank", node_options->if_blank,
+        "Do nothing if the node has data or belongs to a cluster: for an init container");
+
+    auto [topic, topic_options] = add_client_command<RestoreTopic>(
+        *group, chosen, "topic", "Copy a topic of a backup into a new topic of a running cluster");
+    topic->add_option("TOPIC", topic_options->name, "Its name in the backup")->required();
+    topic->add_option("--as", topic_options->new_name, "The name of the new topic")->required();
+    each_once(topic->add_option(
+        "-c,--topic-config", topic_options->options,
+        "KEY=VALUE over the old options and retention.ms=-1, any number of times"));
+    topic_options->add_options(*topic);
+}
+
+}  // namespace cli
