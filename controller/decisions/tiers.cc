@@ -106,7 +106,10 @@ std::optional<std::string> tiering_problem(const State& state, const std::string
     }
     if (!was_tiered)
         if (auto why = why_not_tierable(state, name)) return why;
-    if (base::contains(base::split_list(configs.text("cleanup.policy")), "compact"))
+    // A default that has changed since does not apply to a tiered topic.
+    const bool is_policy_ignored = was_tiered && !own.contains("cleanup.policy");
+    if (!is_policy_ignored &&
+        base::contains(base::split_list(configs.text("cleanup.policy")), "compact"))
         return "a compacted topic can't use tiered storage: set cleanup.policy=delete";
     if (auto why = local_retention_problem(configs, config::local_retention_ms, "retention.ms"))
         return why;

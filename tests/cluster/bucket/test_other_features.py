@@ -95,6 +95,8 @@ def test_tiering_goes_on_when_compaction_becomes_the_default(cluster, store):
     tiered.fill(cluster, "events")
     tiered.wait_until_off_disk(cluster, "events", 150)
     assert cluster.consume("events") == VALUES
+    cluster("topic", "alter", "events", "--set", "segment.bytes=30000")
+    assert "can't use tiered" in cluster.run("topic", "alter", "events", "--set", "cleanup.policy=compact").err
 
 
 def test_a_topic_whose_uploads_are_disabled_can_be_restored(store, tmp_path):
