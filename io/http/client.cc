@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/check.h"
 
 namespace http {
@@ -11,6 +12,10 @@ namespace {
 constexpr long kMaxClientConnections = 128;
 constexpr long kConnectTimeoutSeconds = 10;
 constexpr long kStallTimeoutSeconds = 20;
+constexpr int kMaxClientRetries = 3;
+constexpr base::Backoff kClientBackoff{50, 200};
+
+bool is_transient_status(int status) { return status == 500 || status == 502 || status == 503; }
 
 }  // namespace
 
@@ -50,13 +55,12 @@ void Client::stop() {
 }
 
 void Client::run() {
-    constexpr int max_wait_ms = 60'000;
     while (start_queued()) {
         int count = 0;
         curl_multi_perform(multi_.get(), &count);
         while (const CURLMsg* message = curl_multi_info_read(multi_.get(), &count))
             finish(message->easy_handle, message->data.result);
-        curl_multi_poll(multi_.get(), nullptr, 0, max_wait_ms, nullptr);
+        curl_multi_poll(multi_.get(), nullptr, 0, static_cast<int>(start_retries()), nullptr);
     }
     while (!running_.empty()) finish(running_.begin()->first, CURLE_ABORTED_BY_CALLBACK);
 }
@@ -71,8 +75,22 @@ bool Client::start_queued() {
     return !stopped_;
 }
 
+int64_t Client::start_retries() {
+    constexpr int64_t max_wait_ms = 60'000;
+    const base::InstantMs now = io::monotonic_clock();
+    for (; !retries_.empty() && retries_.begin()->first <= now; retries_.erase(retries_.begin()))
+        curl_multi_add_handle(multi_.get(), retries_.begin()->second);
+    return retries_.empty() ? max_wait_ms : retries_.begin()->first - now;
+}
+
 void Client::finish(CURL* curl, CURLcode code) {
     curl_multi_remove_handle(multi_.get(), curl);
+    if (Call& call = running_.at(curl); code == CURLE_OK && call.retries < kMaxClientRetries &&
+                                        is_transient_status(call.transfer->status())) {
+        call.transfer->discard_response();
+        retries_.emplace(io::monotonic_clock() + kClientBackoff.delay_ms(call.retries++), curl);
+        return;
+    }
     Call call = std::move(running_.extract(curl).mapped());
     call.done(call.transfer->finish(code));
 }

@@ -61,13 +61,17 @@ void Transfer::begin(ClientRequest request) {
     curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request_.method.c_str());
 }
 
+int Transfer::status() const {
+    long status = 0;
+    curl_easy_getinfo(handle(), CURLINFO_RESPONSE_CODE, &status);
+    return static_cast<int>(status);
+}
+
 ClientResponse Transfer::finish(CURLcode code) {
     ClientResponse out{.code = code, .body = std::exchange(response_body_, {})};
     if (code != CURLE_OK)
         out.error = error_.front() != '\0' ? error_.data() : curl_easy_strerror(code);
-    long status = 0;
-    curl_easy_getinfo(handle(), CURLINFO_RESPONSE_CODE, &status);
-    out.status = static_cast<int>(status);
+    out.status = status();
     request_ = {};
     return out;
 }

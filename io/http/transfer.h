@@ -45,6 +45,10 @@ class Transfer {
     /// For a caller that drives the handle itself, before and after it does.
     void begin(ClientRequest);
     ClientResponse finish(CURLcode);
+    /// The HTTP status of the response; 0 if there is none.
+    int status() const;
+    /// Instead of finish(), to send the same request again.
+    void discard_response() { response_body_.clear(); }
 
   private:
     static size_t append_to_body(const char* bytes, size_t, size_t size, void* transfer);

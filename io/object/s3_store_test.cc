@@ -36,6 +36,17 @@ TEST_F(S3StoreTest, OnlyNoSuchKeyMeansThatAnObjectIsMissing) {
     EXPECT_THAT(base::message(put("403/RequestTimeTooSkewed", "x")), HasSubstr("clock"));
 }
 
+TEST_F(S3StoreTest, TransientErrorsAreRetriedWithTheSameBody) {
+    const auto bodies = std::make_shared<std::vector<std::string>>();
+    connect([bodies](const http::Request& request, http::Server::Reply reply) {
+        bodies->push_back(request.body);
+        if (bodies->size() % 3 == 0) reply({200, bodies->at(2)});
+        else reply({503, "<Error><Code>SlowDown</Code></Error>"});
+    });
+    EXPECT_EQ(put("key", "value"), base::ok());
+    EXPECT_EQ(get("key").value_or(""), "value");
+}
+
 TEST_F(S3StoreTest, AShortRangeIsDamage) {
     connect([](const http::Request&, http::Server::Reply reply) { reply({206, "abc"}); });
     EXPECT_EQ(*get("key", Range{5, 3}), "abc");
