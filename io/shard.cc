@@ -1,7 +1,6 @@
 #include "io/shard.h"
 
 #include <pthread.h>
-#include <sys/resource.h>
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
@@ -14,6 +13,7 @@
 
 #include "base/check.h"
 #include "io/event_loop.h"
+#include "io/priority.h"
 
 namespace io {
 
@@ -37,14 +37,6 @@ class SignalsBlocked {
   private:
     sigset_t before_;
 };
-
-/// Gives the calling thread a tenth of the weight of others, on the processor and at the disk. With
-/// less it could be starved while it holds what they wait for in the kernel, such as a part of the
-/// file system's journal. Should it be refused, the work is done all the same.
-void give_way() {
-    constexpr int steps = 10;
-    ::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + steps);
-}
 
 class ThreadShard : public Shard {
   public:
@@ -113,7 +105,7 @@ class ThreadShards : public Shards {
     /// Most owners never need this thread.
     void start_background() {
         const SignalsBlocked signals_blocked;
-        asio::post(background_.emplace(1), give_way);
+        asio::post(background_.emplace(1), lower_thread_priority);
     }
     void join_background() {
         {

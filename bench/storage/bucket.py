@@ -2,7 +2,8 @@
 
     ./dev bench bucket [--quick] [--only PART]... [--rounds N]
 
-The store is in memory, on loopback, and delays each request by 30 ms. Objects are encrypted.
+The store is in memory, on loopback, and delays each request by 30 ms. As it stands for another machine, it runs at idle
+priority. Objects are encrypted.
 """
 
 import argparse
@@ -93,7 +94,8 @@ def running(options: argparse.Namespace, ids: Sequence[int], settings: str = "")
     key = options.build / "bench/bucket.key"
     key.write_bytes(base64.b64encode(os.urandom(32)))
     env = {"AWS_ACCESS_KEY_ID": "bench", "AWS_SECRET_ACCESS_KEY": "bench"}
-    store = spawn([sys.executable, "-m", "bench.storage.slow_store", str(STORE_PORT), str(DELAY_MS)], cwd=ROOT)
+    store = spawn(["chrt", "--idle", 0, sys.executable, "-m", "bench.storage.slow_store", STORE_PORT, DELAY_MS],
+                  cwd=ROOT)
     try:
         until(is_store_up, "the store listens")
         with Moldau(options.build / "moldau", options.build / "bench/bucket", PORT, ids=ids, env=env) as nodes:
@@ -122,6 +124,9 @@ def request_block(method: str, count: int = 1) -> None:
 
 
 def measure_read(options: argparse.Namespace) -> Pairs:
+    with running(options, [0]) as bench:
+        bench.fill(options.size, None)
+        local = bench.load.load("consume", TOPIC)["mb_per_s"]
     with running(options, [0]) as bench, concurrent.futures.ThreadPoolExecutor(PARALLEL_GETS) as pool:
         bench.fill(options.size, 1)
         consumed = bench.load.load("consume", TOPIC)["mb_per_s"]
@@ -129,7 +134,8 @@ def measure_read(options: argparse.Namespace) -> Pairs:
         count = options.size // BLOCK_BYTES // PARALLEL_GETS
         seconds = timed(lambda: list(pool.map(lambda _: request_block("GET", count), range(PARALLEL_GETS))))
         return {"a consumer of the bucket, and parallel GETs, MB/s":
-                (consumed, count * PARALLEL_GETS * BLOCK_BYTES / 1e6 / seconds)}
+                (consumed, count * PARALLEL_GETS * BLOCK_BYTES / 1e6 / seconds),
+                "a consumer of the bucket, and of the page cache, MB/s": (consumed, local)}
 
 
 def measure_produce(options: argparse.Namespace) -> Pairs:

@@ -14,6 +14,7 @@
 #include "broker/tiering/bucket_setup.h"
 #include "config/bucket_options.h"
 #include "config/view.h"
+#include "io/priority.h"
 #include "kafka/backup_status.h"
 #include "metadata/tier.h"
 #include "replication/partitions.h"
@@ -162,6 +163,7 @@ class NodeBackups final : public Backups {
     }
 
     void run_backups() {
+        io::lower_thread_priority();
         int64_t failures = 0;
         std::unique_lock lock(mutex_);
         while (true) {

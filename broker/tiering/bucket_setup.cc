@@ -1,5 +1,7 @@
 #include "broker/tiering/bucket_setup.h"
 
+#include <future>
+
 #include <cstdlib>
 #include <utility>
 
@@ -8,6 +10,7 @@
 #include "config/view.h"
 #include "io/object/folder_store.h"
 #include "io/object/s3_store.h"
+#include "io/priority.h"
 
 namespace broker {
 
@@ -91,7 +94,13 @@ base::Result<tiering::KeyRing> read_key_ring(const std::string& path) {
 base::Result<BucketSetup> BucketSetup::open(const Settings& settings) {
     const config::ConfigView configs(settings.static_configs);
     if (settings.cluster.broker && !configs.broker_string(config::bucket_url).empty())
-        return connect(settings.static_configs);
+        // The bucket's threads inherit this one's priority, so that they yield to produces.
+        return std::async(std::launch::async,
+                          [&settings] {
+                              io::lower_thread_priority();
+                              return connect(settings.static_configs);
+                          })
+            .get();
     if (settings.cluster.broker && configs.broker_bool(config::remote_storage_system_enable))
         return base::invalid(
             "remote.log.storage.system.enable=true needs bucket.url: s3://BUCKET/PREFIX, or the "
