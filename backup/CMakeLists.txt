@@ -1,5 +1,6 @@
 moldau_library(backup
-    SOURCES catalog.cc cut.cc objects.cc parallel.cc partition_copy.cc reader.cc retention.cc writer.cc
+    SOURCES catalog.cc cut.cc objects.cc open_transactions.cc parallel.cc partition_copy.cc reader.cc
+            retention.cc writer.cc
     COLD restored_image.cc restored_log.cc restored_tier.cc verify.cc
     DEPS base identity kafka metadata proto_backup records registry_core storage tiering absl::strings)
 

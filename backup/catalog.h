@@ -16,6 +16,7 @@ namespace backup {
 using moldau::backup::v1::Chunk;
 using moldau::backup::v1::Manifest;
 using moldau::backup::v1::Object;
+using moldau::backup::v1::Outcome;
 using moldau::backup::v1::Partition;
 using moldau::backup::v1::TopicIndex;
 

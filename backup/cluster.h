@@ -1,6 +1,7 @@
 #pragma once
 #include <chrono>
 #include <cstdint>
+#include <vector>
 
 #include "base/bytes.h"
 #include "base/ids.h"
@@ -10,6 +11,14 @@
 #include "metadata/image.h"
 
 namespace backup {
+
+struct Fetched {
+    base::Bytes batches;
+    /// Those with an aborted transaction that spans the fetch offset. Only with `read_committed`.
+    std::vector<base::ProducerId> aborted_producers = {};
+};
+
+enum class Isolation : int8_t { read_uncommitted, read_committed };
 
 /// The cluster that a backup is taken of. Calls block, and may come from several threads. They fail
 /// with kAborted if a later attempt may succeed, and with kCancelled once the broker stops.
@@ -23,8 +32,8 @@ class Cluster {
                                                         kafka::CutBackupRequest) = 0;
     /// Whole batches from the one that has the offset, or the next one. None while they are loaded
     /// from the tier. kOutOfRange if the offset is not in the partition.
-    virtual base::Result<base::Bytes> fetch(const metadata::Topic&, const metadata::Partition&,
-                                            base::Offset) = 0;
+    virtual base::Result<Fetched> fetch(const metadata::Topic&, const metadata::Partition&,
+                                        base::Offset, Isolation) = 0;
 
     virtual base::Status sleep(std::chrono::milliseconds) = 0;
     virtual base::InstantMs now() = 0;

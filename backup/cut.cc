@@ -179,6 +179,12 @@ base::Result<Ends> read_ends(Cluster& cluster, const metadata::Topic& topic,
     return ends.front();
 }
 
+void report_corruption(Cluster& cluster, const metadata::Topic& topic, const metadata::Partition& p,
+                       base::Offset offset) {
+    cluster.call(p.leader, {.topics = {{topic.name, {{p.index, p.leader_epoch, offset}}}}})
+        .IgnoreError();
+}
+
 CompactionPause::CompactionPause(Cluster& cluster, const metadata::Image& image)
     : cluster_(cluster), id_{cluster.random(), cluster.random()}, extended_at_(cluster.now()) {
     for (const auto& [id, broker] : image.brokers())

@@ -24,6 +24,8 @@ base::Result<Cut> take_cut(Cluster&, std::chrono::milliseconds max_hold);
 
 /// Those of one partition as they are now.
 base::Result<Ends> read_ends(Cluster&, const metadata::Topic&, const metadata::Partition&);
+/// Has the leader check and repair the segment with this offset, if it responds.
+void report_corruption(Cluster&, const metadata::Topic&, const metadata::Partition&, base::Offset);
 
 /// Keeps the brokers from beginning to compact, which could remove a value in favour of one that
 /// lies past a cut. A broker ends the pause by itself unless it is extended. Thread-safe.

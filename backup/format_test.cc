@@ -70,7 +70,7 @@ class StoredBackup : public ::testing::Test {
         events = read_index(objects, *find_topic(manifest, "events"))->partitions(0);
     }
 
-    PartitionReader reader() { return {objects, events, ignore_bytes}; }
+    PartitionReader reader() { return {objects, events, ignore_bytes, 0}; }
     static void ignore_bytes(uint64_t) {}
 
     io::object::MemoryStore store;
@@ -148,7 +148,7 @@ TEST_F(StoredBackup, ItsTierIsRestoredInPagesWithTheAbortedTransactions) {
     Objects target(tiered.store, keys, nullptr);
     const tiering::Limits limits{.block_bytes = 64, .blocks_per_object = 1, .entries_per_page = 2};
     tiered.tier = *restore_tier(reader(), tiering::testing::kPartition,
-                                {target, 7, [] { return 1; }, 0, limits});
+                                {target, 7, [] { return 1; }, 0, limits, 0});
     tiered.log.end = 6;
     EXPECT_EQ(std::pair(tiered.tier.start, tiered.tier.end), std::pair(int64_t{1}, int64_t{6}));
     EXPECT_EQ(tiered.keys(".page").size(), 1U);

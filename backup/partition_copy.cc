@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/open_transactions.h"
+#include "backup/reader.h"
+#include "base/contains.h"
 #include "fmt/core.h"
 #include "kafka/records/batch.h"
 
@@ -12,15 +15,6 @@ namespace {
 
 constexpr base::InstantMs kMaxFetchWaitMs = 30'000;
 constexpr std::chrono::milliseconds kEmptyFetchDelay{50};
-
-bool are_intact_and_ordered(base::View batches) {
-    base::Offset next = 0;
-    while (const auto batch = kafka::take_batch(batches)) {
-        if (!batch->crc_ok() || batch->base_offset() < next) return false;
-        next = batch->next_offset();
-    }
-    return true;
-}
 
 class PartitionCopier {
   public:
@@ -35,25 +29,28 @@ class PartitionCopier {
         copy_.set_leader_epoch(row_.leader_epoch);
         if (copy_.end() < ends_.end) drop_small_chunks();
         next_ = copy_.end();
+        open_ = OpenTransactions(copy_);
         const bool has_new_records = next_ < ends_.end;
         while (next_ < ends_.end) {
-            const auto batches = fetch(next_);
-            if (absl::IsOutOfRange(batches.status())) RETURN_IF_ERROR(skip_deleted());
-            else if (batches.ok()) RETURN_IF_ERROR(add(*batches));
-            else return batches.status();
+            const auto fetched = fetch(next_);
+            if (absl::IsOutOfRange(fetched.status())) RETURN_IF_ERROR(skip_deleted());
+            else if (fetched.ok()) RETURN_IF_ERROR(add(fetched->batches));
+            else return fetched.status();
         }
         RETURN_IF_ERROR(flush());
+        RETURN_IF_ERROR(resolve_tiered());
         if (has_new_records && !ends_.is_compacted) RETURN_IF_ERROR(check_not_compacted());
         copy_.set_local_start(std::clamp(ends_.local_start, copy_.start(), copy_.end()));
         return is_complete_;
     }
 
   private:
-    base::Result<base::Bytes> fetch(base::Offset from) const {
+    base::Result<Fetched> fetch(base::Offset from,
+                                Isolation isolation = Isolation::read_uncommitted) const {
         Cluster& cluster = context_.cluster;
         for (const auto deadline = cluster.now() + kMaxFetchWaitMs; cluster.now() < deadline;) {
-            auto batches = cluster.fetch(topic_, row_, from);
-            if (!batches.ok() || !batches->empty()) return batches;
+            auto fetched = cluster.fetch(topic_, row_, from, isolation);
+            if (!fetched.ok() || !fetched->batches.empty()) return fetched;
             RETURN_IF_ERROR(cluster.sleep(kEmptyFetchDelay));
         }
         return absl::AbortedError(fmt::format("broker {} returns no records of {} at offset {}",
@@ -75,10 +72,10 @@ class PartitionCopier {
         // offset in the same epoch are equal up to there.
         const Chunk& last = *copy_.chunks().rbegin();
         if (last.end() != copy_.end()) return false;
-        const auto batches = fetch(last.end() - 1);
-        if (absl::IsOutOfRange(batches.status())) return false;
-        RETURN_IF_ERROR(batches.status());
-        base::View rest = *batches;
+        const auto fetched = fetch(last.end() - 1);
+        if (absl::IsOutOfRange(fetched.status())) return false;
+        RETURN_IF_ERROR(fetched.status());
+        base::View rest = fetched->batches;
         const auto batch = kafka::take_batch(rest);
         return batch && batch->count() > 0 && batch->next_offset() == last.end() &&
                batch->leader_epoch() == last.last_epoch();
@@ -86,6 +83,8 @@ class PartitionCopier {
 
     void restart_at(base::Offset start) {
         copy_.clear_chunks();
+        copy_.clear_outcomes();
+        open_ = OpenTransactions(copy_);
         copy_.set_start(start);
         copy_.set_end(start);
         copy_.set_whole_end(ends_.end);
@@ -95,6 +94,9 @@ class PartitionCopier {
         auto& chunks = *copy_.mutable_chunks();
         chunks.erase(chunks.begin(),
                      std::ranges::find_if(chunks, [&](const Chunk& c) { return c.end() > start; }));
+        auto& outcomes = *copy_.mutable_outcomes();
+        outcomes.erase(outcomes.begin(),
+                       std::ranges::lower_bound(outcomes, start, {}, &Outcome::last_offset));
         copy_.set_start(start);
     }
 
@@ -130,19 +132,34 @@ class PartitionCopier {
         return base::ok();
     }
 
+    base::Status resolve_tiered() {
+        const auto is_aborted = [this](base::ProducerId producer,
+                                       base::Offset offset) -> base::Result<bool> {
+            const auto fetched = fetch(offset, Isolation::read_committed);
+            if (absl::IsOutOfRange(fetched.status()))
+                return absl::AbortedError(partition_name(topic_, row_.index) + " was trimmed");
+            RETURN_IF_ERROR(fetched.status());
+            return base::contains(fetched->aborted_producers, producer);
+        };
+        return open_.resolve_tiered(ends_.local_start, is_aborted, copy_);
+    }
+
     /// A batch's checksum omits its base offset, so a gap before it may be damage. Then it overlaps
     /// the next batch, or is not found at that offset.
     base::Status confirm_offset(const kafka::BatchView& batch) const {
         const auto again = fetch(batch.base_offset());
         if (absl::IsOutOfRange(again.status())) return corrupt();
         RETURN_IF_ERROR(again.status());
-        base::View rest = *again;
+        base::View rest = again->batches;
         const auto first = kafka::take_batch(rest);
         return first && std::ranges::equal(first->bytes(), batch.bytes()) ? base::ok() : corrupt();
     }
 
     base::Status add(base::View batches) {
-        if (!are_intact_and_ordered(batches)) return corrupt();
+        if (const IntactBatches intact = check_batches(batches, 0); intact.is_followed_by_damage) {
+            report_corruption(context_.cluster, topic_, row_, intact.end);
+            return corrupt();
+        }
         const base::Offset from = next_;
         while (const auto batch = kafka::take_batch(batches)) {
             const bool may_straddle = batch->count() == 0 || next_ == copy_.start();
@@ -162,6 +179,8 @@ class PartitionCopier {
 
     base::Status add(const kafka::BatchView& batch) {
         if (batch.next_offset() > ends_.end) return corrupt();
+        if (open_.begins_epoch(batch)) RETURN_IF_ERROR(resolve_tiered());
+        open_.add(batch);
         if (buffer_.empty()) chunk_.set_first(batch.base_offset());
         buffer_.insert(buffer_.end(), batch.bytes().begin(), batch.bytes().end());
         chunk_.set_end(batch.next_offset());
@@ -173,6 +192,7 @@ class PartitionCopier {
     base::Status flush() {
         if (!buffer_.empty()) {
             ASSIGN_OR_RETURN(*chunk_.mutable_object(), context_.upload(std::exchange(buffer_, {})));
+            open_.write_to(chunk_);
             *copy_.add_chunks() = std::exchange(chunk_, {});
         }
         copy_.set_end(next_);
@@ -180,6 +200,7 @@ class PartitionCopier {
     }
 
     base::Status corrupt() const {
+        report_corruption(context_.cluster, topic_, row_, next_);
         return absl::AbortedError(
             fmt::format("broker {} returns a corrupt batch of {} near offset {}", row_.leader.value,
                         partition_name(topic_, row_.index), next_));
@@ -190,6 +211,7 @@ class PartitionCopier {
     const metadata::Partition& row_;
     const Ends& ends_;
     Partition& copy_;
+    OpenTransactions open_{copy_};
     base::Offset next_ = 0;
     base::Bytes buffer_;  // the batches of `chunk_`
     Chunk chunk_;

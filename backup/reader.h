@@ -9,6 +9,13 @@
 
 namespace backup {
 
+struct IntactBatches {
+    base::Offset end = 0;
+    bool is_followed_by_damage = false;
+};
+/// How far the batches have valid checksums, and ascend from `first` on.
+IntactBatches check_batches(base::View, base::Offset first);
+
 /// Downloads a chunk, and checks its batches against its entry.
 base::Result<base::Bytes> read_chunk(Objects&, const Chunk&);
 
@@ -21,13 +28,18 @@ class PartitionReader {
     using OnBatches = std::function<base::Status(base::View)>;
     using OnRecord = std::function<base::Status(const kafka::Record&)>;
 
-    PartitionReader(Objects& objects, const Partition& partition, OnBytes on_bytes)
-        : objects_(objects), partition_(partition), on_bytes_(std::move(on_bytes)) {}
+    /// Other threads download `read_ahead` chunks in advance.
+    PartitionReader(Objects& objects, const Partition& partition, OnBytes on_bytes,
+                    size_t read_ahead = 2)
+        : objects_(objects),
+          partition_(partition),
+          on_bytes_(std::move(on_bytes)),
+          read_ahead_(read_ahead) {}
 
     const Partition& partition() const { return partition_; }
 
     /// Passes on the batches with offsets in [from, to), some at a time, as a log has them: empty
-    /// batches fill the gaps.
+    /// batches fill the gaps. A batch that has an Outcome is the last of its call.
     base::Status read_batches(base::Offset from, base::Offset to, const OnBatches&) const;
     /// Including those that are open at the end. Sorted by first offset. Reports no bytes.
     base::Result<std::vector<storage::AbortedTransaction>> aborted_transactions() const;
@@ -35,9 +47,14 @@ class PartitionReader {
     base::Status read_committed(const OnRecord&) const;
 
   private:
+    using OnChunk = std::function<base::Status(const Chunk&, base::View batches)>;
+
+    base::Status read_chunks(const std::vector<const Chunk*>&, const OnChunk&) const;
+
     Objects& objects_;
     const Partition& partition_;
     const OnBytes on_bytes_;
+    const size_t read_ahead_;
 };
 
 }  // namespace backup

@@ -1,8 +1,11 @@
 #include "backup/restored_tier.h"
 
+#include <deque>
+#include <future>
 #include <utility>
 #include <vector>
 
+#include "backup/open_transactions.h"
 #include "tiering/block.h"
 #include "tiering/names.h"
 
@@ -21,13 +24,15 @@ class TierWriter {
         tier_.bucket_id = target.bucket_id;
     }
 
-    base::Status add(base::View batches) {
+    base::Status add(base::View batches, bool begins_block) {
+        if (begins_block && !buffer_.empty()) RETURN_IF_ERROR(flush());
         buffer_.insert(buffer_.end(), batches.begin(), batches.end());
         return buffer_.size() < target_.limits.object_bytes() / 2 ? base::ok() : flush();
     }
 
     base::Result<base::Tier> finish(base::Offset start) {
         if (!buffer_.empty()) RETURN_IF_ERROR(flush());
+        RETURN_IF_ERROR(wait_for_uploads(0));
         tier_.start = start;
         tier_.manifest = new_name(Kind::manifest, start);
         RETURN_IF_ERROR(
@@ -62,7 +67,11 @@ class TierWriter {
         ASSIGN_OR_RETURN(auto built,
                          tiering::build_object(source, target_.limits, target_.objects.keys(),
                                                folder_ + name, object));
-        RETURN_IF_ERROR(target_.objects.put_unchanged(folder_ + name, object));
+        uploads_.push_back(std::async(std::launch::async,
+                                      [this, key = folder_ + name, object = std::move(object)] {
+                                          return target_.objects.put_unchanged(key, object);
+                                      }));
+        RETURN_IF_ERROR(wait_for_uploads(target_.max_pending_uploads));
         source.from = tier_.end = built.entry.end;
         source.position = built.next_position;
         tier_.last_epoch = built.last_epoch;
@@ -77,12 +86,19 @@ class TierWriter {
             .status();
     }
 
+    base::Status wait_for_uploads(size_t max_pending) {
+        for (; uploads_.size() > max_pending; uploads_.pop_front())
+            RETURN_IF_ERROR(uploads_.front().get());
+        return base::ok();
+    }
+
     const TierTarget& target_;
     const std::string folder_;
     const std::vector<storage::AbortedTransaction> aborted_;
     base::Bytes buffer_;
     tiering::Manifest manifest_;
     base::Tier tier_;
+    std::deque<std::future<base::Status>> uploads_;
 };
 
 }  // namespace
@@ -92,8 +108,13 @@ base::Result<base::Tier> restore_tier(const PartitionReader& reader, const base:
     const Partition& partition = reader.partition();
     ASSIGN_OR_RETURN(auto aborted, reader.aborted_transactions());
     TierWriter writer(target, id, std::move(aborted));
-    RETURN_IF_ERROR(reader.read_batches(partition.start(), partition.local_start(),
-                                        [&](base::View batches) { return writer.add(batches); }));
+    // Without a marker, a consumer forgets an aborted transaction only at the end of its fetch.
+    const auto add = [&](base::View batches) {
+        const Outcome* before =
+            find_outcome(partition, kafka::BatchView(batches).base_offset() - 1);
+        return writer.add(batches, before != nullptr && before->is_aborted());
+    };
+    RETURN_IF_ERROR(reader.read_batches(partition.start(), partition.local_start(), add));
     return writer.finish(partition.start());
 }
 

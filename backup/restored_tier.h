@@ -15,6 +15,7 @@ struct TierTarget {
     std::function<uint64_t()> random;  // from any thread
     base::TimestampMs now = 0;
     tiering::Limits limits = {};
+    size_t max_pending_uploads = 2;  // while the next object is built
 };
 
 /// Writes the records before a partition's local start as its first tier, which must not be empty.

@@ -157,8 +157,9 @@ class Simulation {
             return std::stoll(std::string(base::as_text(bytes)));
         };
         Contents found;
-        const auto read = PartitionReader(objects_, partition, [](uint64_t) {
-                          }).read_committed([&](const kafka::Record& record) {
+        const auto ignore_bytes = [](uint64_t) {};
+        const PartitionReader reader(objects_, partition, ignore_bytes, 0);
+        const auto read = reader.read_committed([&](const kafka::Record& record) {
             const int64_t key = is_compacted ? number(*record.key) : record.offset;
             if (record.value) found[key] = number(*record.value);
             else found.erase(key);
@@ -211,7 +212,7 @@ TEST(BackupSim, PlantedFaultsAreNoticed) {
          {Planted::commits_are_not_held, Planted::commits_are_not_drained,
           Planted::compaction_is_not_paused, Planted::a_lost_pause_is_extended,
           Planted::purged_offset_is_hidden, Planted::an_unclean_election_keeps_its_epoch,
-          Planted::store_ignores_if_absent}) {
+          Planted::local_start_is_hidden, Planted::store_ignores_if_absent}) {
         uint64_t seed = 1;
         while (seed <= max_seed && Simulation(seed, planted).run().empty()) ++seed;
         EXPECT_LE(seed, max_seed) << static_cast<int>(planted);

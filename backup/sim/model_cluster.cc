@@ -53,7 +53,7 @@ void ModelCluster::step() {
     const int64_t choice = world_.below(100);
     const int64_t value = world_.below(1'000'000);
     if (choice < 60) return step_transaction(world_.below(std::ssize(transactions_)));
-    if (choice < 68) return logs_[events].append({.value = value});
+    if (choice < 68) return step_events(value);
     // The group has consumed all debits.
     if (choice < 76) return logs_[offsets].append({.value = logs_[debits].end});
     if (choice < 90)
@@ -62,6 +62,16 @@ void ModelCluster::step() {
     if (choice == 90) return logs_[events].trim(logs_[events].end - world_.below(8));
     ModelLog& log = logs_[world_.chance(70) ? table : offsets];
     if (!is_paused(log.leader)) log.compact(world_.chance(50));
+}
+
+void ModelCluster::step_events(int64_t value) {
+    ModelLog& log = logs_[events];
+    if (!are_events_tiered_) return log.append({.value = value});
+    const int64_t producer = world_.below(2);
+    log.append({.value = value, .producer = producer});
+    if (world_.chance(60))
+        log.append({.kind = world_.chance(50) ? Kind::commit : Kind::abort, .producer = producer});
+    log.tier_up_to(log.end - world_.below(4));
 }
 
 void ModelCluster::step_transaction(int64_t producer) {
@@ -84,7 +94,8 @@ void ModelCluster::inject_fault() {
     if (choice == 1) {
         now_ += world_.chance(50) ? 5000 : 200'000;  // the writer's process was frozen
     } else if (choice == 2) {
-        logs_[events].truncate(logs_[events].end - world_.below(6));
+        ModelLog& log = logs_[events];
+        log.truncate(are_events_tiered_ ? log.local_start : log.end - world_.below(6));
         if (planted_ != Planted::an_unclean_election_keeps_its_epoch) elect(events);
     } else {
         const base::BrokerId restarted{static_cast<int32_t>(world_.below(2))};
@@ -158,7 +169,7 @@ kafka::CutBackupResponse::Ends ModelCluster::ends_of(base::BrokerId broker, Topi
         return {.error_code = kafka::ErrorCode::fenced_leader_epoch};
     snapshots_.at(topic)[now_] = log.contents();
     return {.start = log.start,
-            .local_start = log.start,
+            .local_start = planted_ == Planted::local_start_is_hidden ? 0 : log.local_start,
             .end = log.end,
             .purged = planted_ == Planted::purged_offset_is_hidden ? 0 : log.purged,
             .is_compacted = log.is_compacted};
@@ -188,8 +199,9 @@ kafka::CutBackupResponse ModelCluster::change_pause(base::BrokerId broker,
     return {};
 }
 
-base::Result<base::Bytes> ModelCluster::fetch(const metadata::Topic& topic,
-                                              const metadata::Partition& row, base::Offset from) {
+base::Result<Fetched> ModelCluster::fetch(const metadata::Topic& topic,
+                                          const metadata::Partition& row, base::Offset from,
+                                          Isolation isolation) {
     advance();
     const ModelLog& log = logs_.at(topic_named(topic.name));
     if (log.epoch != row.leader_epoch) return absl::AbortedError("the leader has changed");
@@ -197,10 +209,13 @@ base::Result<base::Bytes> ModelCluster::fetch(const metadata::Topic& topic,
         ++out_of_range_fetches;
         return absl::OutOfRangeError("");
     }
-    if (world_.chance(3)) return base::Bytes();
+    if (world_.chance(3)) return Fetched();
     base::Bytes batches = log.read(from, 4 + static_cast<int>(world_.below(20)));
     if (has_faults && world_.below(300) == 0) damage_an_offset(batches, world_.below(4));
-    return batches;
+    Fetched out{.batches = std::move(batches)};
+    if (isolation == Isolation::read_committed && log.entries.at(from).outcome == Kind::abort)
+        out.aborted_producers.push_back({log.entries.at(from).producer});
+    return out;
 }
 
 base::Status ModelCluster::sleep(std::chrono::milliseconds time) {

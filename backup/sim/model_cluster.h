@@ -19,6 +19,7 @@ enum class Planted : uint8_t {
     a_lost_pause_is_extended,
     purged_offset_is_hidden,
     an_unclean_election_keeps_its_epoch,
+    local_start_is_hidden,
     store_ignores_if_absent,
 };
 
@@ -34,8 +35,8 @@ class ModelCluster final : public Cluster {
 
     base::Result<metadata::ImagePtr> newest_image() override;
     base::Result<kafka::CutBackupResponse> call(base::BrokerId, kafka::CutBackupRequest) override;
-    base::Result<base::Bytes> fetch(const metadata::Topic&, const metadata::Partition&,
-                                    base::Offset) override;
+    base::Result<Fetched> fetch(const metadata::Topic&, const metadata::Partition&, base::Offset,
+                                Isolation) override;
     base::Status sleep(std::chrono::milliseconds) override;
     base::InstantMs now() override { return now_; }
     base::TimestampMs trusted_time() override { return now_; }
@@ -64,6 +65,7 @@ class ModelCluster final : public Cluster {
 
     void step();
     void step_transaction(int64_t producer);
+    void step_events(int64_t value);
     void inject_fault();
     void elect(Topic);
     bool is_held() const { return now_ < hold_.end; }
@@ -75,6 +77,7 @@ class ModelCluster final : public Cluster {
 
     base::sim::World& world_;
     const Planted planted_;
+    const bool are_events_tiered_ = world_.chance(50);
     base::InstantMs now_ = 1;
     std::array<ModelLog, topic_count> logs_;
     std::array<Transaction, 3> transactions_;

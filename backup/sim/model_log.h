@@ -23,6 +23,7 @@ struct ModelLog {
         int64_t value = 0;
         int64_t producer = -1;  // of a transaction
         base::LeaderEpoch epoch = 0;
+        std::optional<Kind> outcome = {};  // of its transaction, once it is tiered
     };
 
     void append(Entry entry) {
@@ -31,11 +32,23 @@ struct ModelLog {
     }
     void trim(base::Offset to) {
         start = std::max(start, to);
+        local_start = std::max(local_start, start);
         entries.erase(entries.begin(), entries.lower_bound(start));
     }
     void truncate(base::Offset to) {
         end = std::max(to, start);
         entries.erase(entries.lower_bound(end), entries.end());
+    }
+    /// Stops at an open transaction.
+    void tier_up_to(base::Offset to) {
+        for (auto at = entries.lower_bound(local_start); local_start < to; ++at, ++local_start) {
+            const auto marker = std::find_if(at, entries.end(), [&](const auto& later) {
+                return later.second.kind != Entry::Kind::value &&
+                       later.second.producer == at->second.producer;
+            });
+            if (marker == entries.end()) return;
+            at->second.outcome = marker->second.kind;
+        }
     }
     /// Tombstones go only in a later pass than the values that they delete.
     void compact(bool settles) {
@@ -56,9 +69,9 @@ struct ModelLog {
             if (entry.kind == Entry::Kind::commit) out.merge(open[entry.producer]);
             if (entry.kind == Entry::Kind::abort) open.erase(entry.producer);
             if (entry.kind == Entry::Kind::tombstone) out.erase(entry.key);
-            if (entry.kind != Entry::Kind::value) continue;
-            (entry.producer >= 0 ? open[entry.producer] : out)[is_compacted ? entry.key : offset] =
-                entry.value;
+            if (entry.kind != Entry::Kind::value || entry.outcome == Entry::Kind::abort) continue;
+            const bool is_open = entry.producer >= 0 && !entry.outcome;
+            (is_open ? open[entry.producer] : out)[is_compacted ? entry.key : offset] = entry.value;
         }
         return out;
     }
@@ -95,6 +108,7 @@ struct ModelLog {
 
     std::map<base::Offset, Entry> entries;
     base::Offset start = 0;
+    base::Offset local_start = 0;
     base::Offset end = 0;
     base::Offset cleaned = 0;
     base::Offset purged = 0;

@@ -1,5 +1,6 @@
 #include "broker/backup/home_cluster.h"
 
+#include <functional>
 #include <utility>
 
 #include "absl/random/random.h"
@@ -28,7 +29,8 @@ KafkaClient::Caller backup_caller() {
     return {std::make_shared<const Principal>(principal), "127.0.0.1:0"};
 }
 
-base::Result<base::Bytes> fetched_batches(const kafka::FetchResponse& response) {
+base::Result<backup::Fetched> fetched_at(base::Offset offset,
+                                         const kafka::FetchResponse& response) {
     if (response.responses.empty() || response.responses.front().partitions.empty())
         return absl::AbortedError(std::string(kafka::name(response.error_code)));
     const auto& partition = response.responses.front().partitions.front();
@@ -37,7 +39,12 @@ base::Result<base::Bytes> fetched_batches(const kafka::FetchResponse& response) 
     if (partition.error_code != kafka::ErrorCode::none)
         return absl::AbortedError(std::string(kafka::name(partition.error_code)));
     const base::View records = partition.records ? partition.records->bytes() : base::View();
-    return base::Bytes(records.begin(), records.end());
+    backup::Fetched out{.batches = {records.begin(), records.end()}};
+    if (partition.aborted_transactions)
+        for (const auto& aborted : *partition.aborted_transactions)
+            if (aborted.first_offset <= offset)
+                out.aborted_producers.push_back({aborted.producer_id});
+    return out;
 }
 
 }  // namespace
@@ -108,25 +115,28 @@ base::Result<kafka::CutBackupResponse> HomeCluster::call(base::BrokerId to,
                                                                     std::identity());
 }
 
-base::Result<base::Bytes> HomeCluster::fetch(const metadata::Topic& topic,
-                                             const metadata::Partition& p, base::Offset offset) {
+base::Result<backup::Fetched> HomeCluster::fetch(const metadata::Topic& topic,
+                                                 const metadata::Partition& p, base::Offset offset,
+                                                 backup::Isolation isolation) {
     kafka::FetchRequest::FetchPartition partition;
     partition.partition = p.index;
     partition.current_leader_epoch = p.leader_epoch;
     partition.fetch_offset = offset;
     partition.partition_max_bytes = kBackupFetchBytes;
     kafka::FetchRequest request;
+    request.isolation_level = static_cast<int8_t>(isolation);
     request.topics.push_back({topic.name, topic.id, {partition}});
-    auto batches =
-        send<base::Bytes, kafka::FetchResponse>(p.leader, std::move(request), &fetched_batches);
-    if (batches.ok() && now() < yields_until_) {
-        const base::InstantMs due = services_.partitions.background().spend(batches->size(), now());
+    auto fetched = send<backup::Fetched, kafka::FetchResponse>(
+        p.leader, std::move(request), std::bind_front(&fetched_at, offset));
+    if (fetched.ok() && now() < yields_until_) {
+        const base::InstantMs due =
+            services_.partitions.background().spend(fetched->batches.size(), now());
         RETURN_IF_ERROR(sleep(std::chrono::milliseconds(due - now())));
     }
-    if (!absl::IsAborted(batches.status())) return batches;
+    if (!absl::IsAborted(fetched.status())) return fetched;
     return absl::AbortedError(fmt::format("can't read {} at offset {} from {}",
                                           backup::partition_name(topic, p.index), offset,
-                                          base::message(batches.status())));
+                                          base::message(fetched.status())));
 }
 
 void HomeCluster::announce_backup() {

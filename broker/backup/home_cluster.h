@@ -16,8 +16,8 @@ class HomeCluster final : public backup::Cluster {
 
     base::Result<metadata::ImagePtr> newest_image() override;
     base::Result<kafka::CutBackupResponse> call(base::BrokerId, kafka::CutBackupRequest) override;
-    base::Result<base::Bytes> fetch(const metadata::Topic&, const metadata::Partition&,
-                                    base::Offset) override;
+    base::Result<backup::Fetched> fetch(const metadata::Topic&, const metadata::Partition&,
+                                        base::Offset, backup::Isolation) override;
     base::Status sleep(std::chrono::milliseconds) override;
     base::InstantMs now() override;
     base::TimestampMs trusted_time() override;

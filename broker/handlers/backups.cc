@@ -49,6 +49,7 @@ void list_cut_ends(const CallPtr& call, const kafka::Right& right,
                            p.index, call->services.settings.id, p.leader_epoch);
         },
         [](replication::Partition& partition, const auto& p, const auto& found) {
+            if (p.suspect_offset >= 0) partition.suspect(p.suspect_offset);
             partition.settle([&partition, epoch = p.leader_epoch, found](bool is_settled) {
                 found(ends_of(partition, epoch, is_settled));
             });

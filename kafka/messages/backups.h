@@ -122,10 +122,12 @@ struct CutBackupRequest {
     struct Partition {
         int32_t index = 0;
         int32_t leader_epoch = -1;
+        int64_t suspect_offset = -1;  // the leader checks and repairs the segment that has it
 
         static void fields(auto& m, auto& f) {
             f("index", m.index);
             f("leader_epoch", m.leader_epoch);
+            f("suspect_offset", m.suspect_offset);
         }
         bool operator==(const Partition&) const = default;
     };
