@@ -18,7 +18,8 @@ moldau_library(cli_schemas
     COLD
         schemas/import_plan.cc schemas/record_codec.cc schemas/registry_client.cc schemas/schema_file.cc
         schemas/settings.cc schemas/snapshot.cc schemas/transport.cc
-    DEPS cli_survey schema_remote http_client)
+        schemas/changes.cc schemas/diff_view.cc schemas/memory_registry.cc
+    DEPS cli_survey registry_api schema_remote http_client)
 
 moldau_test(cli_schemas_test
     SOURCES
@@ -44,7 +45,7 @@ moldau_library(cli
         cluster/group_report.cc cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/log_dirs.cc cluster/look.cc
         cluster/offsets.cc cluster/overview.cc cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc
         cluster/tokens.cc cluster/topics.cc cluster/transactions.cc cluster/user_dump.cc cluster/users.cc
-        cluster/voters.cc
+        cluster/quotas.cc cluster/voters.cc
         commands/backups/backup.cc commands/backups/restore.cc
         commands/cluster/balance.cc commands/cluster/broker.cc commands/cluster/broker_alter.cc
         commands/cluster/broker_decommission.cc commands/cluster/broker_drain.cc commands/cluster/cluster.cc
@@ -77,7 +78,7 @@ moldau_library(cli
         node/certificates.cc node/configuration.cc node/exposure.cc node/image_sources.cc node/image_tls.cc
         node/image_users.cc node/logging.cc node/own_node.cc node/service_manager.cc
         partitions/carry_out.cc partitions/disks.cc partitions/elect.cc partitions/moves.cc partitions/reassign.cc
-        partitions/retention.cc partitions/set_aside_records.cc
+        partitions/replication_factor.cc partitions/retention.cc partitions/set_aside_records.cc
         terminal/client_arguments.cc terminal/command.cc terminal/exhaustion.cc terminal/option_units.cc
         terminal/password.cc terminal/progress.cc terminal/prompt.cc terminal/secret_arguments.cc terminal/signals.cc
     APART ${help_texts}

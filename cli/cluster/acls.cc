@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/cluster/describe.h"
 #include "cli/cluster/features.h"
 #include "kafka/messages/create_acls.h"
 #include "kafka/messages/delete_acls.h"
@@ -60,7 +61,29 @@ base::Result<std::vector<AclFilter>> request_filters(KafkaClient& client, const 
     return out;
 }
 
+base::Result<std::vector<Acl>> request_acl_deletion(KafkaClient& client,
+                                                    const std::vector<AclFilter>& filters) {
+    kafka::DeleteAclsRequest request;
+    for (const AclFilter& one : filters) set_filter_fields(request.filters.emplace_back(), one);
+    ASSIGN_OR_RETURN(const auto response, client.call<kafka::DeleteAclsResponse>(request));
+    std::vector<Acl> out;
+    for (const auto& result : response.filter_results) {
+        RETURN_IF_ERROR(check_error(result, "can't remove ACLs"));
+        for (const auto& acl : result.matching_acls) {
+            RETURN_IF_ERROR(check_error(acl, "can't remove an ACL"));
+            out.push_back(acl_of(acl, acl));
+        }
+    }
+    std::ranges::sort(out);
+    return out;
+}
+
 }  // namespace
+
+std::string acl_principal(const std::string& name) {
+    return name.starts_with("User:") || name.starts_with(rights::kGroupPrefix) ? name
+                                                                               : "User:" + name;
+}
 
 base::Status create_acls(KafkaClient& client, const std::vector<Acl>& acls) {
     const auto for_subject = [](const Acl& acl) {
@@ -86,7 +109,10 @@ base::Result<std::vector<Acl>> find_acls(KafkaClient& client, const AclFilter& f
         kafka::DescribeAclsRequest request;
         set_filter_fields(request, one);
         ASSIGN_OR_RETURN(const auto response, client.call<kafka::DescribeAclsResponse>(request));
-        RETURN_IF_ERROR(check_error(response, "can't list ACLs"));
+        const base::Status status = check_error(response, "can't list ACLs");
+        if (response.error_code == kafka::ErrorCode::security_disabled)
+            return absl::UnimplementedError(status.message());
+        RETURN_IF_ERROR(status);
         for (const auto& resource : response.resources)
             for (const auto& entry : resource.acls) out.push_back(acl_of(resource, entry));
     }
@@ -95,20 +121,41 @@ base::Result<std::vector<Acl>> find_acls(KafkaClient& client, const AclFilter& f
 }
 
 base::Result<std::vector<Acl>> remove_acls(KafkaClient& client, const AclFilter& filter) {
-    kafka::DeleteAclsRequest request;
     ASSIGN_OR_RETURN(const auto filters, request_filters(client, filter));
-    for (const AclFilter& one : filters) set_filter_fields(request.filters.emplace_back(), one);
-    ASSIGN_OR_RETURN(const auto response, client.call<kafka::DeleteAclsResponse>(request));
-    std::vector<Acl> out;
-    for (const auto& result : response.filter_results) {
-        RETURN_IF_ERROR(check_error(result, "can't remove ACLs"));
-        for (const auto& acl : result.matching_acls) {
-            RETURN_IF_ERROR(check_error(acl, "can't remove an ACL"));
-            out.push_back(acl_of(acl, acl));
-        }
+    return request_acl_deletion(client, filters);
+}
+
+base::Status remove_exact_acls(KafkaClient& client, const std::vector<Acl>& acls) {
+    std::vector<AclFilter> filters;
+    for (const auto& [pattern, principal, host, operation, permission] : acls)
+        filters.push_back(
+            {pattern.type, pattern.name, pattern.kind, principal, host, operation, permission});
+    return request_acl_deletion(client, filters).status();
+}
+
+base::Result<rights::Authorizer::Settings> authorizer_settings(KafkaClient& client) {
+    ASSIGN_OR_RETURN(const auto cluster, describe_cluster(client));
+    if (cluster.brokers.empty()) return absl::AbortedError("no broker is known yet");
+    ASSIGN_OR_RETURN(Connection * connection, client.any());
+    ASSIGN_OR_RETURN(
+        const auto configs,
+        describe_configs(*connection, ConfigOf::broker,
+                         {std::to_string(cluster.brokers.front().broker_id)},
+                         std::vector<std::string>{"super.users", "allow.everyone.if.no.acl.found"},
+                         client.deadline()));
+    rights::Authorizer::Settings out;
+    for (const Config& config : configs) {
+        if (config.name == "allow.everyone.if.no.acl.found")
+            out.allow_if_no_acl = config.value == "true";
+        if (config.name != "super.users") continue;
+        ASSIGN_OR_RETURN(out.super_users, rights::super_users(config.value));
     }
-    std::ranges::sort(out);
     return out;
+}
+
+base::Result<bool> has_cluster_right(KafkaClient& client, rights::Operation operation) {
+    ASSIGN_OR_RETURN(const auto cluster, describe_cluster(client));
+    return (cluster.cluster_authorized_operations & rights::bit(operation)) != 0;
 }
 
 }  // namespace cli

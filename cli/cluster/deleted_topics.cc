@@ -40,6 +40,13 @@ base::Status alter_deleted_topic(KafkaClient& client, kafka::AlterDeletedTopicRe
     });
 }
 
+base::Result<bool> keeps_deleted_topic(KafkaClient& client, const std::string& name) {
+    const auto broker = client.any();
+    if (broker.ok() && !(*broker)->serves(kafka::ApiKey::describe_deleted_topics)) return false;
+    ASSIGN_OR_RETURN(const auto deleted, describe_deleted_topics(client, name));
+    return deleted.retention_ms != 0;
+}
+
 Json deleted_topic_json(const DeletedTopic& topic) {
     return {{"topic", topic.name},
             {"id", topic.topic_id.to_string()},

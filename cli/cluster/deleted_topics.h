@@ -22,6 +22,9 @@ base::Result<kafka::DescribeDeletedTopicsResponse> describe_deleted_topics(
 base::Status alter_deleted_topic(KafkaClient&, kafka::AlterDeletedTopicRequest,
                                  const std::string& context);
 
+/// Whether the topic could be undeleted after a deletion.
+base::Result<bool> keeps_deleted_topic(KafkaClient&, const std::string& name);
+
 Json deleted_topic_json(const DeletedTopic&);
 
 }  // namespace cli

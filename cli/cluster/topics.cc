@@ -4,6 +4,7 @@
 
 #include "absl/strings/numbers.h"
 #include "cli/cluster/describe.h"
+#include "kafka/messages/create_partitions.h"
 #include "kafka/messages/create_topics.h"
 #include "kafka/messages/delete_records.h"
 #include "kafka/messages/delete_topics.h"
@@ -37,9 +38,10 @@ base::Status delete_records_at(KafkaClient& client, int32_t leader, const TopicO
 
 }  // namespace
 
-base::Result<Creation> create_topic(KafkaClient& client, const NewTopic& topic,
-                                    bool if_not_exists) {
+base::Result<Creation> create_topic(KafkaClient& client, const NewTopic& topic, bool if_not_exists,
+                                    bool validate_only) {
     kafka::CreateTopicsRequest request;
+    request.validate_only = validate_only;
     auto& entry = request.topics.emplace_back();
     entry.name = topic.name;
     entry.num_partitions = topic.partitions;
@@ -66,6 +68,23 @@ base::Result<Creation> create_topic(KafkaClient& client, const NewTopic& topic,
         }
         return Creation::created;
     });
+}
+
+base::Status create_partitions(KafkaClient& client, const std::string& name, int32_t count,
+                               bool validate_only) {
+    kafka::CreatePartitionsRequest request;
+    request.validate_only = validate_only;
+    auto& topic = request.topics.emplace_back();
+    topic.name = name;
+    topic.count = count;
+    topic.assignments.reset();
+    request.timeout_ms = client.request_timeout_ms();
+    ASSIGN_OR_RETURN(const auto response,
+                     client.call<kafka::CreatePartitionsResponse>(client.controller(), request));
+    for (const auto& result : response.results)
+        RETURN_IF_ERROR(
+            check_error(result, "can't change the number of partitions of '" + name + "'"));
+    return base::ok();
 }
 
 base::Status check_topic_ready(KafkaClient& client, const std::string& name) {

@@ -26,7 +26,10 @@ enum class Creation : uint8_t {
 /// Retries as needed, and reports the broker's errors through failure(). With `if_not_exists`, an
 /// existing topic is left unchanged.
 base::Result<Creation> create_topic(KafkaClient& client, const NewTopic& topic,
-                                    bool if_not_exists = false);
+                                    bool if_not_exists = false, bool validate_only = false);
+/// `count` is the new total.
+base::Status create_partitions(KafkaClient& client, const std::string& name, int32_t count,
+                               bool validate_only = false);
 /// Returns kAborted, for retry(), until every partition of a new topic has a known leader.
 base::Status check_topic_ready(KafkaClient& client, const std::string& name);
 /// Returns how long the topic can be undeleted, in ms. kNotFound: there is no such topic.

@@ -64,12 +64,19 @@ base::Result<std::vector<DescribedLink>> list_links(KafkaClient& client) {
     return request_links(client, std::nullopt);
 }
 
-std::map<std::string, std::string> read_only_copies(KafkaClient& client) {
+base::Result<std::map<std::string, std::string>> list_read_only_copies(KafkaClient& client) {
     std::map<std::string, std::string> out;
-    for (const DescribedLink& link : list_links(client).value_or(std::vector<DescribedLink>()))
+    ASSIGN_OR_RETURN(const Connection* broker, client.any());
+    if (!broker->serves(kafka::ApiKey::describe_links)) return out;
+    ASSIGN_OR_RETURN(const auto links, list_links(client));
+    for (const DescribedLink& link : links)
         for (const DescribedCopy& topic : link.topics)
             if (topic.state != base::CopyState::writable) out[topic.name] = link.name;
     return out;
+}
+
+std::map<std::string, std::string> read_only_copies(KafkaClient& client) {
+    return list_read_only_copies(client).value_or(std::map<std::string, std::string>());
 }
 
 base::Result<DescribedLink> describe_link(KafkaClient& client, const std::string& name,

@@ -18,7 +18,9 @@ using kafka::DescribedLink;
 using LinkAction = kafka::AlterLinkRequest::Action;
 
 base::Result<std::vector<DescribedLink>> list_links(KafkaClient&);
-/// The names of the links, by their read-only topics. Empty if the links can't be listed.
+/// The names of the links, by their read-only topics.
+base::Result<std::map<std::string, std::string>> list_read_only_copies(KafkaClient&);
+/// The same, but empty if the links can't be listed.
 std::map<std::string, std::string> read_only_copies(KafkaClient&);
 /// With only these topics, or all if there are none. kNotFound: there is no such link or topic.
 base::Result<DescribedLink> describe_link(KafkaClient&, const std::string& name,

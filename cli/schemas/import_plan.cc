@@ -7,6 +7,7 @@
 #include <ranges>
 #include <utility>
 
+#include "cli/schemas/changes.h"
 #include "registry/core/subject.h"
 #include "registry/remote/loader.h"
 
@@ -21,11 +22,6 @@ std::string scope_text(const std::string& scope) { return scope.empty() ? "the r
 
 std::string context_scope(std::string_view subject) {
     return registry::in_context(registry::context_of(subject), "");
-}
-
-bool is_supported(std::string_view config_field) {
-    return config_field == "compatibility" || config_field == "normalize" ||
-           config_field == "compatibilityPolicy";
 }
 
 bool is_reservation(const SubjectVersion& name) {
@@ -43,8 +39,7 @@ base::Result<registry::SchemaPtr> parse_in(const RegistrySnapshot& snapshot,
 }
 
 RegistryRequest registration(const RegisteredSchema& schema) {
-    return {"POST", remote::subject_path(schema.name.subject) + "/versions",
-            remote::request_body(schema).dump()};
+    return upload_request(remote::subject_path(schema.name.subject) + "/versions", schema);
 }
 
 class ImportPlanner {
@@ -206,24 +201,25 @@ void ImportPlanner::plan_reservations() {
 
 void ImportPlanner::plan_config(const std::string& scope, const ScopeSettings& wanted) {
     const auto present = target_settings(scope).config;
-    const std::string path = remote::scope_path("config", scope);
-    Json body = Json::object();
+    std::map<std::string, std::string> fields;
     bool differs = scope.empty() && !wanted.config.empty() && changes_global_scope();
     for (const auto& [field, value] : wanted.config) {
-        if (!is_supported(field)) {
+        if (!is_supported_config(field)) {
             plan_.omissions.push_back(field + " of " + scope_text(scope));
             continue;
         }
-        body[field] = Json::parse(value);
+        fields[field] = value;
         differs |= !present.contains(field) || present.at(field) != value;
     }
+    const RegistryRequest update = config_request(scope, fields);
     if (differs)
-        add_change(scope, {Kind::configure,
-                           "configure " + scope_text(scope) + ": " + body.dump(),
-                           {{"PUT", path, body.dump()}}});
-    else if (body.empty() && !present.empty() && !scope.empty())
-        add_change(scope,
-                   {Kind::configure, "delete the configuration of " + scope, {{"DELETE", path}}});
+        add_change(
+            scope,
+            {Kind::configure, "configure " + scope_text(scope) + ": " + update.body, {update}});
+    else if (fields.empty() && !present.empty() && !scope.empty())
+        add_change(
+            scope,
+            {Kind::configure, "delete the configuration of " + scope, {{"DELETE", update.path}}});
 }
 
 void ImportPlanner::add_change(const std::string& scope, ImportStep step) {
@@ -256,7 +252,7 @@ bool ImportPlanner::changes_global_scope() const {
     const ScopeSettings present = target_settings(found->first);
     const auto differs = [&](const auto& field) {
         const auto same = present.config.find(field.first);
-        return is_supported(field.first) && (same == present.config.end() || *same != field);
+        return is_supported_config(field.first) && (same == present.config.end() || *same != field);
     };
     return present.mode != found->second.mode || std::ranges::any_of(found->second.config, differs);
 }

@@ -86,9 +86,10 @@ base::Result<std::vector<std::string>> discover_registry(const Common& common) {
     if (!failed.ok())
         return base::precondition("can't find the schema registry: " + base::message(failed) +
                                   "\nName it: --registry URL");
-    return base::precondition("no broker of " + common.bootstrap +
-                              " serves a schema registry\nSet schema.registry.listener=:8081 on "
-                              "the brokers, or name a registry: --registry URL");
+    return absl::UnimplementedError(
+        "no broker of " + common.bootstrap +
+        " serves a schema registry\nSet schema.registry.listener=:8081 on "
+        "the brokers, or name a registry: --registry URL");
 }
 
 }  // namespace

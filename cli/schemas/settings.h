@@ -35,7 +35,7 @@ base::Result<std::vector<std::string>> parse_registry_urls(std::string_view text
 base::Result<RegistrySettings> parse_registry_settings(const ClientProperties&);
 
 /// The registry of a command's cluster: at `urls`, or else at schema.registry.url of its settings,
-/// or else where the brokers serve it.
+/// or else where the brokers serve it. kUnimplemented: none of them does.
 base::Result<RegistrySettings> find_registry(const Common&, const std::string& urls);
 
 }  // namespace cli

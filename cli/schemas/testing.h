@@ -1,17 +1,15 @@
 #pragma once
 #include <gtest/gtest.h>
 
-#include <map>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
-#include "cli/schemas/registry_client.h"
-#include "registry/api/api.h"
+#include "cli/schemas/memory_registry.h"
 
 namespace cli {
 
-/// The registry's own API and state, without sockets.
+/// A MemoryRegistry that counts its requests, and can fail.
 class InMemoryRegistry {
   public:
     /// Must not outlive this.
@@ -40,23 +38,12 @@ class InMemoryRegistry {
 
   private:
     RegistryResponse serve(const RegistryRequest& request) {
-        const std::map<std::string, http::Method> methods{{"GET", http::Method::get},
-                                                          {"POST", http::Method::post},
-                                                          {"PUT", http::Method::put},
-                                                          {"DELETE", http::Method::del}};
         ++requests;
         if (is_down) return {500, ""};
-        const auto operation =
-            registry::api::route(methods.at(request.method), request.path, request.body);
-        if (!operation) return {operation.error().status, operation.error().body};
-        const auto outcome = registry::api::run(*operation, {state_, options_, &cache_});
-        for (const auto& [key, value] : outcome.records) EXPECT_TRUE(state_.apply(key, value).ok());
-        return {outcome.response.status, outcome.response.body};
+        return registry_.serve(request);
     }
 
-    registry::State state_;
-    registry::Options options_;
-    registry::SchemaCache cache_;
+    MemoryRegistry registry_;
 };
 
 /// An Avro record with these fields, which are JSON.

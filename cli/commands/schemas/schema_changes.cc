@@ -3,6 +3,7 @@
 
 #include "absl/strings/str_join.h"
 #include "cli/commands/schemas/schema.h"
+#include "cli/schemas/changes.h"
 #include "cli/terminal/prompt.h"
 
 namespace cli {
@@ -25,13 +26,8 @@ struct SchemaUpload : SchemaCommand {
                          "Ignore differences that have no meaning, such as the order of keys");
     }
 
-    /// `query` is empty or ends with '&'.
-    base::Result<Json> post(RegistryClient& client, const std::string& path,
-                            const RegisteredSchema& schema, const std::string& query = "") const {
-        // normalize=false would override the subject's configuration in some registries.
-        auto response =
-            client.call({"POST", path + "?" + query + (normalize ? "normalize=true" : ""),
-                         remote::request_body(schema).dump()});
+    template <class T>
+    static base::Result<T> with_reference_hint(base::Result<T> response) {
         const std::string error = base::message(response.status());
         if (!error.starts_with("Invalid schema") || error.find("reference") == std::string::npos)
             return response;
@@ -55,19 +51,11 @@ struct SchemaRegister : SchemaUpload {
         ASSIGN_OR_RETURN(RegisteredSchema schema, file.read(subject));
         ASSIGN_OR_RETURN(RegistryClient client, connect());
         RETURN_IF_ERROR(resolve_references(client, schema));
-        const std::string path = remote::subject_path(schema.name.subject);
-        const auto existing = post(client, path, schema);
-        if (absl::IsUnavailable(existing.status()) || absl::IsDeadlineExceeded(existing.status()))
-            return existing.status();
-        ASSIGN_OR_RETURN(Json result,
-                         existing.ok() ? existing : post(client, path + "/versions", schema));
-        // Older registries respond with the id alone.
-        if (!result.contains("version")) {
-            ASSIGN_OR_RETURN(result, post(client, path, schema));
-        }
-        schema.name.version = remote::number_field(result, "version");
-        schema.id = remote::number_field(result, "id");
-        print(schema, existing.ok());
+        ASSIGN_OR_RETURN(const auto result, with_reference_hint(register_schema(
+                                                client, schema, {.normalize = normalize})));
+        schema.name.version = result.version;
+        schema.id = result.id;
+        print(schema, result.existed);
         warn_if_unverifiable(client, schema);
         return base::ok();
     }
@@ -93,8 +81,9 @@ struct SchemaCheck : SchemaUpload {
         const std::string& name = schema.name.subject;
         const std::string path = version == 0 ? remote::subject_path(name) + "/versions"
                                               : remote::version_path({name, version});
-        ASSIGN_OR_RETURN(const Json result,
-                         post(client, "/compatibility" + path, schema, "verbose=true&"));
+        const auto request = upload_request("/compatibility" + path, schema,
+                                            {.normalize = normalize, .verbose = true});
+        ASSIGN_OR_RETURN(const Json result, with_reference_hint(client.call(request)));
         const bool compatible =
             result.contains("is_compatible") && result.at("is_compatible") == true;
         std::vector<std::string> problems;
@@ -140,12 +129,8 @@ struct SchemaDelete : SchemaCommand {
         const std::string what = name + (versions.size() == 1 ? " version " : " versions ") +
                                  absl::StrJoin(versions, ", ");
         if (!yes) RETURN_IF_ERROR(confirm_deletion(what));
-        const std::string path = version == 0 ? remote::subject_path(name)
-                                              : remote::version_path({name, versions.front()});
-        // The API requires the soft deletion first, which may have been done before.
-        const base::Status soft = client.call({"DELETE", path}).status();
-        if (!absl::IsNotFound(soft)) RETURN_IF_ERROR(soft);
-        if (permanent) RETURN_IF_ERROR(client.call({"DELETE", path + "?permanent=true"}).status());
+        RETURN_IF_ERROR(
+            delete_schema(client, name, version == 0 ? 0 : versions.front(), permanent));
         if (common.format == Format::json)
             print_json({{"subject", name}, {"deleted", versions}, {"permanent", permanent}});
         else

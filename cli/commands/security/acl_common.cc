@@ -40,11 +40,6 @@ std::vector<rights::Pattern> AclResources::patterns() const {
     return out;
 }
 
-std::string acl_principal(const std::string& name) {
-    return name.starts_with("User:") || name.starts_with(rights::kGroupPrefix) ? name
-                                                                               : "User:" + name;
-}
-
 CLI::Validator acl_operation_validator() {
     return {[](const std::string& text) {
                 const auto known = rights::operation(text);

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/ascii.h"
+#include "cli/cluster/acls.h"
 #include "cli/terminal/command.h"
 #include "nlohmann/json_fwd.hpp"
 #include "security/rights/acl.h"
@@ -21,18 +21,9 @@ struct AclResources {
     std::vector<rights::Pattern> patterns() const;
 };
 
-/// Accepts "ann", "User:ann" or "Group:analysts".
-std::string acl_principal(const std::string& name);
-
 CLI::Validator acl_operation_validator();
 /// Accepts describe-configs besides DescribeConfigs (Kafka's tools) and describe_configs (rpk).
 std::string with_underscores(std::string text);
-
-/// The lower-case name of an operation, permission, resource type or pattern type.
-template <class Enum>
-std::string lower_name(Enum value) {
-    return absl::AsciiStrToLower(std::string(rights::name(value)));
-}
 
 nlohmann::ordered_json json_of(const rights::Acl& acl);
 

@@ -4,7 +4,6 @@
 
 #include "absl/strings/str_join.h"
 #include "cli/cluster/acls.h"
-#include "cli/cluster/describe.h"
 #include "cli/commands/security/acl_common.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
@@ -40,7 +39,8 @@ struct AclExplain {
                                   base::precondition("no client may write to the internal topic " +
                                                      resource.name + ", whatever its ACLs"));
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(const auto settings, client.retry([&] { return settings_of(client); }));
+        ASSIGN_OR_RETURN(const auto settings,
+                         client.retry([&] { return authorizer_settings(client); }));
         ASSIGN_OR_RETURN(auto acls, client.retry([&] { return find_acls(client, {}); }));
         const rights::Authorizer authorizer(
             settings, std::make_shared<const rights::Acls>(rights::Acls{}.with(std::move(acls))));
@@ -62,26 +62,6 @@ struct AclExplain {
             out.push_back(name.starts_with(rights::kGroupPrefix)
                               ? name
                               : std::string(rights::kGroupPrefix) + name);
-        return out;
-    }
-
-    static base::Result<rights::Authorizer::Settings> settings_of(KafkaClient& client) {
-        ASSIGN_OR_RETURN(const auto cluster, describe_cluster(client));
-        if (cluster.brokers.empty()) return absl::AbortedError("no broker is known yet");
-        ASSIGN_OR_RETURN(Connection * connection, client.any());
-        ASSIGN_OR_RETURN(
-            const auto configs,
-            describe_configs(
-                *connection, ConfigOf::broker, {std::to_string(cluster.brokers.front().broker_id)},
-                std::vector<std::string>{"super.users", "allow.everyone.if.no.acl.found"},
-                client.deadline()));
-        rights::Authorizer::Settings out;
-        for (const Config& config : configs) {
-            if (config.name == "allow.everyone.if.no.acl.found")
-                out.allow_if_no_acl = config.value == "true";
-            if (config.name != "super.users") continue;
-            ASSIGN_OR_RETURN(out.super_users, rights::super_users(config.value));
-        }
         return out;
     }
 

@@ -2,28 +2,18 @@
 #include <nlohmann/json.hpp>
 
 #include "base/contains.h"
-#include "cli/client/kafka_client.h"
+#include "cli/cluster/quotas.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
-#include "kafka/messages/alter_client_quotas.h"
-#include "kafka/messages/describe_client_quotas.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {
 namespace {
 
-using AlterQuotas = kafka::AlterClientQuotasRequest;
-using DescribeQuotas = kafka::DescribeClientQuotasRequest;
-
 /// The subject of a quota: a user, a client id, both, or an IP address.
 struct QuotaEntity {
     std::string user, client_id, ip;
     std::vector<std::string> defaults;
-
-    struct Part {
-        std::string type;
-        std::optional<std::string> name;  // nullopt: the default entity
-    };
 
     void add_options(CLI::App& command) {
         command.add_option("--user", user, "A user");
@@ -36,14 +26,12 @@ struct QuotaEntity {
             ->check(CLI::IsMember({"user", "client-id", "ip"}));
     }
 
-    std::vector<Part> parts() const {
-        std::vector<Part> out;
-        for (const auto& [type, name] :
-             {std::pair{"user", &user}, {"client-id", &client_id}, {"ip", &ip}}) {
-            if (!name->empty()) out.push_back({type, *name});
-            else if (base::contains(defaults, type)) out.push_back({type, std::nullopt});
-        }
-        return out;
+    QuotaParts parts() const {
+        const auto given = [&](const char* type, const std::string& name) {
+            return !name.empty() || base::contains(defaults, type) ? std::optional(name)
+                                                                   : std::nullopt;
+        };
+        return quota_parts({given("user", user), given("client-id", client_id), given("ip", ip)});
     }
 };
 
@@ -54,9 +42,7 @@ struct QuotaSet {
     std::vector<std::string> removed;
 
     base::Status run() const {
-        AlterQuotas request;
-        auto& entry = request.entries.emplace_back();
-        for (const auto& [type, name] : entity.parts()) entry.entity.push_back({type, name});
+        QuotaAlteration entry{entity.parts(), {}};
         if (entry.entity.empty())
             return base::invalid("whose quota?\nSay --user, --client-id, --ip or --default.");
         for (const std::string& text : values) {
@@ -72,17 +58,9 @@ struct QuotaSet {
         if (entry.ops.empty())
             return base::invalid("nothing to change\nGive KEY=NUMBER or --delete KEY.");
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        RETURN_IF_ERROR(client.retry([&] { return alter(client, request); }));
+        RETURN_IF_ERROR(client.retry([&] { return alter_quota(client, entry); }));
         if (common.format == Format::json) print_json({{"set", values}, {"deleted", removed}});
         else std::printf("changed\n");
-        return base::ok();
-    }
-
-    static base::Status alter(KafkaClient& client, const AlterQuotas& request) {
-        ASSIGN_OR_RETURN(const auto response,
-                         client.call<kafka::AlterClientQuotasResponse>(request));
-        for (const auto& result : response.entries)
-            RETURN_IF_ERROR(check_error(result, "can't change the quota"));
         return base::ok();
     }
 };
@@ -91,41 +69,25 @@ struct QuotaList {
     Common common;
     QuotaEntity entity;
 
-    using Response = kafka::DescribeClientQuotasResponse;
-
     base::Status run() const {
-        constexpr int8_t match_exact = 0, match_default = 1;
-        DescribeQuotas request;
-        for (const auto& [type, name] : entity.parts())
-            request.components.push_back({type, name ? match_exact : match_default, name});
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(const Response response,
-                         client.retry([&] { return describe(client, request); }));
-        print(response);
+        ASSIGN_OR_RETURN(const auto quotas,
+                         client.retry([&] { return describe_quotas(client, entity.parts()); }));
+        print(quotas);
         return base::ok();
     }
 
-    static base::Result<Response> describe(KafkaClient& client, const DescribeQuotas& request) {
-        ASSIGN_OR_RETURN(auto response, client.call<Response>(request));
-        RETURN_IF_ERROR(check_error(response, "can't list quotas"));
-        return response;
-    }
-
-    void print(const Response& response) const {
+    void print(const std::vector<DescribedQuota>& quotas) const {
         auto json = Json::array();
         Table table({"WHOSE", "QUOTA", "VALUE"});
-        for (const auto& entry : response.entries.value_or(std::vector<Response::EntryData>{})) {
-            std::string entity_text;
+        for (const auto& entry : quotas) {
             Json entity_json = Json::object();
-            for (const auto& [type, name] : entry.entity) {
-                entity_text +=
-                    (entity_text.empty() ? "" : ", ") + type + " " + name.value_or("(default)");
+            for (const auto& [type, name] : entry.entity)
                 entity_json[type] = name ? Json(*name) : nullptr;
-            }
             Json values = Json::object();
             for (const auto& [key, value] : entry.values) {
                 values[key] = value;
-                table.add({entity_text, key, fmt::format("{:.15g}", value)});
+                table.add({quota_entity_text(entry.entity), key, fmt::format("{:.15g}", value)});
             }
             json.push_back({{"entity", entity_json}, {"quotas", values}});
         }

@@ -151,13 +151,10 @@ struct Delete {
     std::string disposal_text(KafkaClient& client, const std::vector<Topic>& topics) const {
         constexpr const char* erased = "the messages would be erased, and could not be undeleted";
         if (erase) return erased;
-        const auto broker = client.any();
-        if (broker.ok() && !(*broker)->serves(kafka::ApiKey::describe_deleted_topics))
-            return erased;
-        const auto deleted = describe_deleted_topics(client, topics.front().name);
-        if (!deleted.ok())
-            return "it is unknown whether this could be undone: " + base::message(deleted.status());
-        if (deleted->retention_ms == 0) return erased;
+        const auto is_kept = keeps_deleted_topic(client, topics.front().name.value_or(""));
+        if (!is_kept.ok())
+            return "it is unknown whether this could be undone: " + base::message(is_kept.status());
+        if (!*is_kept) return erased;
         std::string out = "moldau topic undelete could undo this, unless space is short";
         const auto copies = read_only_copies(client);
         for (const Topic& topic : topics)

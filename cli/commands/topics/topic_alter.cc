@@ -1,14 +1,11 @@
-#include <algorithm>
-
+#include "cli/cluster/topics.h"
 #include "cli/commands/common/config_changes.h"
 #include "cli/commands/common/options.h"
 #include "cli/partitions/carry_out.h"
-#include "cli/partitions/disks.h"
-#include "cli/partitions/reassign.h"
+#include "cli/partitions/replication_factor.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
 #include "config/topic_options.h"
-#include "kafka/messages/create_partitions.h"
 
 namespace cli {
 namespace {
@@ -36,7 +33,8 @@ struct TopicAlter {
         ASSIGN_OR_RETURN(Moves moves, client.retry([&] { return plan(client, 1); }));
         RETURN_IF_ERROR(changes.apply_and_report(client, common, ConfigOf::topic, name));
         if (partitions > 0) {
-            RETURN_IF_ERROR(client.retry([&] { return grow(client); }));
+            RETURN_IF_ERROR(
+                client.retry([&] { return create_partitions(client, name, partitions); }));
             ASSIGN_OR_RETURN(moves, client.retry([&] { return plan(client, partitions); }));
         }
         if (!moves.empty()) RETURN_IF_ERROR(carry_out(common, moves, pace));
@@ -46,25 +44,9 @@ struct TopicAlter {
         return base::ok();
     }
 
-    /// kAborted until the metadata has `min_partitions` of the topic.
     base::Result<Moves> plan(KafkaClient& client, int32_t min_partitions) const {
         if (replication_factor == 0) return Moves();
-        ASSIGN_OR_RETURN(const auto metadata, settled_metadata(client));
-        const auto topic =
-            std::ranges::find_if(metadata.topics, [&](const auto& t) { return t.name == name; });
-        if (topic == metadata.topics.end() || std::ssize(topic->partitions) < min_partitions)
-            return absl::AbortedError("the partitions of '" + name +
-                                      "' are not known everywhere yet");
-        ASSIGN_OR_RETURN(Moves moves,
-                         with_replication_factor(*topic, replication_factor, metadata));
-        RETURN_IF_ERROR(check_room(client, moves, metadata));
-        // A repeated command reports, and waits for, the moves that the first one began.
-        ASSIGN_OR_RETURN(const auto in_progress, moves_under_way(client, false));
-        for (const Moving& move : in_progress)
-            if (move.topic == name && move.target().size() == replication_factor &&
-                std::ranges::count(moves, move.partition, &Move::partition) == 0)
-                moves.push_back({name, move.partition, move.target()});
-        return moves;
+        return plan_replication_factor(client, name, replication_factor, min_partitions);
     }
 
     void print(const Moves& moves) const {
@@ -76,21 +58,6 @@ struct TopicAlter {
         if (!moves.empty() && !pace.waits())
             print_note("the reassignment of " + counted(std::ssize(moves), "partition") +
                        " has begun. To follow it: moldau partition status --watch");
-    }
-
-    base::Status grow(KafkaClient& client) const {
-        kafka::CreatePartitionsRequest request;
-        auto& topic = request.topics.emplace_back();
-        topic.name = name;
-        topic.count = partitions;
-        topic.assignments.reset();
-        request.timeout_ms = client.request_timeout_ms();
-        ASSIGN_OR_RETURN(const auto response, client.call<kafka::CreatePartitionsResponse>(
-                                                  client.controller(), request));
-        for (const auto& result : response.results)
-            RETURN_IF_ERROR(
-                check_error(result, "can't change the number of partitions of '" + name + "'"));
-        return base::ok();
     }
 };
 
