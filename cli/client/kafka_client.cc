@@ -315,7 +315,7 @@ base::Result<Connection*> KafkaClient::controller() {
     // No request was sent yet, so another broker may take it. That one forwards it to the active
     // controller, or rejects it with NOT_CONTROLLER, which is retriable.
     if (absl::IsDeadlineExceeded(found.status()) && soon < deadline_) return any();
-    return found;
+    return absl::IsUnavailable(found.status()) ? any() : found;
 }
 
 base::Result<Connection*> KafkaClient::coordinator(const std::string& key, Coordinated what) {

@@ -135,16 +135,18 @@ base::Status remove_exact_acls(KafkaClient& client, const std::vector<Acl>& acls
 
 base::Result<rights::Authorizer::Settings> authorizer_settings(KafkaClient& client) {
     ASSIGN_OR_RETURN(const auto cluster, describe_cluster(client));
-    if (cluster.brokers.empty()) return absl::AbortedError("no broker is known yet");
     ASSIGN_OR_RETURN(Connection * connection, client.any());
-    ASSIGN_OR_RETURN(
-        const auto configs,
-        describe_configs(*connection, ConfigOf::broker,
-                         {std::to_string(cluster.brokers.front().broker_id)},
-                         std::vector<std::string>{"super.users", "allow.everyone.if.no.acl.found"},
-                         client.deadline()));
+    const std::vector<std::string> names{"super.users", "allow.everyone.if.no.acl.found"};
+    base::Result<std::vector<Config>> configs = absl::AbortedError("no broker is known yet");
+    // A broker describes only itself, and the id behind a bootstrap address is unknown.
+    for (const auto& broker : cluster.brokers) {
+        configs = describe_configs(*connection, ConfigOf::broker,
+                                   {std::to_string(broker.broker_id)}, names, client.deadline());
+        if (!absl::IsFailedPrecondition(configs.status())) break;
+    }
+    RETURN_IF_ERROR(configs.status());
     rights::Authorizer::Settings out;
-    for (const Config& config : configs) {
+    for (const Config& config : *configs) {
         if (config.name == "allow.everyone.if.no.acl.found")
             out.allow_if_no_acl = config.value == "true";
         if (config.name != "super.users") continue;
