@@ -29,5 +29,6 @@ dependencies:
   - rocksdb
   - snappy
   - spdlog >=1.15  # older ones bring their own fmt
+  - yaml
   - zlib
   - zstd

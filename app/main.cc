@@ -6,6 +6,7 @@
 
 #include "absl/synchronization/mutex.h"
 #include "app/host_paths.h"
+#include "cli/commands/apply/apply.h"
 #include "cli/commands/shell/shell.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/exhaustion.h"
@@ -38,6 +39,8 @@ void add_commands(CLI::App& app, cli::Chosen& chosen) {
     cli::add_token(app, chosen);
     cli::add_acl(app, chosen);
     cli::add_quota(app, chosen);
+    cli::add_apply(app, chosen);
+    cli::add_export(app, chosen);
     cli::add_audit(app, chosen);
     cli::add_certificate(app, chosen);
     cli::add_config(app, chosen);

@@ -113,3 +113,5 @@ if(NOT MOLDAU_SANITIZE STREQUAL "thread")
         DEPS cli
         THREADS)
 endif()
+
+add_subdirectory(apply)

@@ -43,6 +43,7 @@ moldau_find_package(zlib1g-dev ZLIB)
 moldau_find_module(librdkafka-dev rdkafka rdkafka)
 moldau_find_module(libnghttp2-dev nghttp2 libnghttp2)
 moldau_find_module(liburing-dev uring liburing)
+moldau_find_module(libyaml-dev yaml yaml-0.1)
 moldau_find_module(prometheus-cpp-dev prometheus prometheus-cpp-core)
 # The pc_ prefix keeps out of the way of variables that find_package of RocksDB uses (lz4_…, zstd_…).
 moldau_find_module(libzstd-dev pc_zstd libzstd)

@@ -91,6 +91,7 @@ ROOMS = {
         ("schemas",),
         ("partitions", "local", "records"),
         ("backups", "links"),
+        ("apply",),
         ("commands",),
     ],
     "lab": [
@@ -136,6 +137,7 @@ PURE = [
     r"broker/(requests/(planned_moves|produce_window)|rpc/produce_queues)",
     r"client/(cluster/(addresses|liveness)|consumer/record_cursor|producer/(batch|record_buffer|send_queue)|wire/\w+)",
     r"cli/(cluster/(lag|position)|records/(filter|scan)|terminal/time_text)",
+    r"cli/apply/(export|plan|plan_(acls|quotas|schemas|topics|users)|yaml_\w+)",
     r"lab/checker/(checker|client_waits|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",
 ]
 IMPURE = [

@@ -19,6 +19,10 @@ def test_grpc(tmp_path):
     run([*cluster(), *steps_of("docs/grpc.md")], tmp_path)
 
 
+def test_apply(tmp_path):
+    run(steps_of("docs/apply.md"), tmp_path)
+
+
 def test_the_commands_of_all_pages_parse():
     """Includes the commands that need other machines, but not those with placeholders or bracketed choices."""
     pages = [path.relative_to(ROOT) for pattern in ("*.md", "docs/*.md", "docs/runbooks/*.md", "examples/kafka/*.py")

@@ -1,0 +1,106 @@
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "cli/apply/plan.h"
+#include "controller/decisions/names.h"
+
+namespace cli::apply {
+namespace {
+
+std::vector<FieldChange> diff_topic(const TopicSpec& current, const TopicSpec& wanted, bool prune) {
+    const auto sizes = [](const TopicSpec& topic) {
+        Settings out;
+        if (topic.partitions) out["partitions"] = std::to_string(*topic.partitions);
+        if (topic.replication_factor)
+            out["replicationFactor"] = std::to_string(*topic.replication_factor);
+        return out;
+    };
+    auto out = diff_settings(sizes(current), sizes(wanted), false);
+    std::ranges::move(diff_settings(current.config, wanted.config, prune), std::back_inserter(out));
+    return out;
+}
+
+void plan_topic_creation(const PlanInput& in, const std::string& name, Plan& plan) {
+    const TopicSpec& wanted = in.wanted.topics.at(name);
+    // The controller validates each topic without knowing the other new ones.
+    for (const auto& [other, spec] : in.wanted.topics)
+        if (controller::collide(name, other) && other < name)
+            plan.problems.add(wanted.source,
+                              fmt::format("'{}' collides with '{}', because metrics don't "
+                                          "distinguish '.' from '_'; rename one",
+                                          name, other));
+    const NewTopic topic{name,
+                         wanted.partitions.value_or(-1),
+                         static_cast<int16_t>(wanted.replication_factor.value_or(-1)),
+                         {wanted.config.begin(), wanted.config.end()}};
+    plan.changes.push_back(
+        {Action::create, "topic", name, wanted.source, topic, diff_topic({}, wanted, false)});
+}
+
+void plan_topic_update(const PlanInput& in, const std::string& name, Plan& plan) {
+    const TopicSpec &wanted = in.wanted.topics.at(name), &current = in.current.topics.at(name);
+    const bool prune = in.pruning.covers("configs", name);
+    TopicUpdate update{{ConfigOf::topic, name}};
+    for (const FieldChange& field : diff_settings(current.config, wanted.config, true)) {
+        if (field.to || prune) update.configs.options.emplace_back(field.name, field.to);
+        else
+            plan.notes.push_back(
+                fmt::format("topic {} keeps the undeclared {}={}; to reset it, "
+                            "add --prune configs",
+                            name, field.name, *field.from));
+    }
+    if (wanted.partitions != current.partitions) update.partitions = wanted.partitions;
+    if (update.partitions && update.partitions < current.partitions)
+        return plan.problems.add(
+            wanted.source, fmt::format("topic {0} has {1} partitions, and partitions can't be "
+                                       "removed; set partitions to {1}",
+                                       name, *current.partitions));
+    if (update.partitions)
+        plan.notes.push_back("with more partitions, the keys of " + name +
+                             " map to other partitions");
+    if (wanted.replication_factor != current.replication_factor)
+        update.replication_factor = wanted.replication_factor;
+    if (update.replication_factor) {
+        plan.notes.push_back("the replicas of " + name +
+                             " move in the background; see moldau partition status");
+        if (update.replication_factor < current.replication_factor.value_or(INT32_MAX))
+            plan.risks.push_back(fmt::format("this leaves only {} of each partition of {}",
+                                             counted(*update.replication_factor, "replica"), name));
+    }
+    if (auto fields = diff_topic(current, wanted, prune); !fields.empty())
+        plan.changes.push_back(
+            {Action::update, "topic", name, wanted.source, std::move(update), std::move(fields)});
+}
+
+/// Kafka Streams, registries and other tools create such topics for their state.
+bool holds_application_state(const std::string& name) {
+    return name.starts_with('_') ||
+           std::ranges::any_of(
+               std::array{"-changelog", "-repartition", ".internal",
+                          "-subscription-registration-topic", "-subscription-response-topic",
+                          "connect-configs", "connect-offsets", "connect-status"},
+               [&](const char* suffix) { return name.ends_with(suffix); });
+}
+
+}  // namespace
+
+void plan_topics(const PlanInput& in, Plan& plan) {
+    for (const auto& [name, topic] : in.wanted.topics) {
+        if (in.current.topics.contains(name)) plan_topic_update(in, name, plan);
+        else plan_topic_creation(in, name, plan);
+    }
+    std::vector<std::string> kept;
+    for (const auto& [name, topic] : in.current.topics) {
+        if (in.wanted.topics.contains(name) || !in.pruning.covers("topics", name)) continue;
+        if (holds_application_state(name) || in.context.link_copies.contains(name))
+            kept.push_back(name);
+        else plan.changes.push_back({Action::remove, "topic", name, "", TopicDeletion{}});
+    }
+    constexpr size_t max_names = 10;
+    if (!kept.empty())
+        plan.notes.push_back("--prune keeps the topics that links and applications manage: " +
+                             abridged(kept, max_names));
+}
+
+}  // namespace cli::apply

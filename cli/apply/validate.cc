@@ -1,0 +1,99 @@
+#include "cli/apply/session.h"
+#include "cli/cluster/acls.h"
+#include "cli/cluster/deleted_topics.h"
+#include "cli/partitions/replication_factor.h"
+#include "cli/partitions/retention.h"
+
+namespace cli::apply {
+namespace {
+
+constexpr bool kValidateOnly = true;
+
+class Validator {
+  public:
+    Validator(Session& session, Plan& plan) : session_(session), plan_(plan) {}
+
+    base::Status check(const Change&, const NewTopic& topic) {
+        return create_topic(session_.step(), topic, /*if_not_exists=*/false, kValidateOnly)
+            .status();
+    }
+
+    base::Status check(const Change& change, const TopicUpdate& update) {
+        if (update.partitions)
+            RETURN_IF_ERROR(
+                session_.retry(create_partitions, change.name, *update.partitions, kValidateOnly));
+        if (update.replication_factor) {
+            RETURN_IF_ERROR(require_alter("replicas"));
+            RETURN_IF_ERROR(
+                session_.retry(plan_replication_factor, change.name, *update.replication_factor, 1)
+                    .status());
+        }
+        if (update.configs.options.empty()) return base::ok();
+        RETURN_IF_ERROR(session_.retry(alter_configs, std::vector{update.configs},
+                                       "can't change the configuration", kValidateOnly));
+        estimate_removals(update.configs);
+        return base::ok();
+    }
+
+    base::Status check(const Change& change, const TopicDeletion&) {
+        ASSIGN_OR_RETURN(const TopicLimits limits, session_.retry(topic_limits, change.name));
+        if (!limits.may_delete)
+            return base::precondition("can't prune " + change.name +
+                                      " without DELETE on it; declare it, or add --prefix");
+        ASSIGN_OR_RETURN(const bool is_kept, keeps_deleted_topic(session_.step(), change.name));
+        if (!is_kept) plan_.risks.push_back("this cluster can't undelete " + change.name);
+        return base::ok();
+    }
+
+    base::Status check(const Change&, const QuotaAlteration& alteration) {
+        return session_.retry(alter_quota, alteration, kValidateOnly);
+    }
+
+    // These two APIs have no validate_only.
+    base::Status check(const Change&, const UserUpdate&) { return require_alter("users"); }
+    base::Status check(const Change&, const rights::Acl&) { return require_alter("ACLs"); }
+
+    /// The planner has checked changes of schemas.
+    static base::Status check(const Change&, const auto&) { return base::ok(); }
+
+  private:
+    base::Status require_alter(const std::string& subject) {
+        if (!may_alter_) {
+            ASSIGN_OR_RETURN(may_alter_,
+                             session_.retry(has_cluster_right, rights::Operation::alter));
+        }
+        if (*may_alter_) return base::ok();
+        return base::precondition("changing " + subject +
+                                  " needs ALTER on the cluster; apply as a user with that right");
+    }
+
+    void estimate_removals(const Alteration& alteration) {
+        const auto estimate = session_.retry(plan_retention, alteration);
+        if (estimate.ok() && !estimate->summary().empty())
+            plan_.risks.push_back("this removes " + estimate->summary());
+        if (estimate.ok() && estimate->errors.empty()) return;
+        plan_.risks.push_back(
+            "this may remove messages of " + alteration.owner + ", and their number is unknown: " +
+            (estimate.ok() ? errors_text(estimate->errors) : base::message(estimate.status())));
+    }
+
+    Session& session_;
+    Plan& plan_;
+    std::optional<bool> may_alter_;
+};
+
+}  // namespace
+
+base::Status validate(Session& session, Plan& plan) {
+    Validator validator(session, plan);
+    for (const Change& change : plan.changes) {
+        base::Status status =
+            std::visit([&](const auto& operation) { return validator.check(change, operation); },
+                       change.operation);
+        if (absl::IsDeadlineExceeded(status)) return status;
+        plan.problems.check(change.source, status);
+    }
+    return base::ok();
+}
+
+}  // namespace cli::apply

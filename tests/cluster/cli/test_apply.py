@@ -1,0 +1,182 @@
+"""moldau apply and moldau export."""
+
+import contextlib
+import json
+import pathlib
+import socket
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+import yaml
+
+from tests.harness.command import ERROR, UNMET, USAGE, CommandResult, moldau
+from tests.harness.local import Cluster
+from tests.support.schema_registry import avro_record, registry_of
+
+SHOP = """
+topics:
+  - {name: no, partitions: 2, replicationFactor: 1, config: {retention.ms: 7d, cleanup.policy: [compact, delete]}}
+  - {name: 1e3, replicationFactor: 1}
+users:
+  - {name: ann, passwordFile: ../passwords/ann, mechanisms: [scram-sha-256, scram-sha-512]}
+---
+acls:
+  - {principal: ann, topic: no, group: '*', subject: order, operations: [Read, DescribeConfigs]}
+  - {principal: 'Group:büro', topic: n, patternType: prefixed, operations: all, permission: deny, host: 10.0.0.0/8}
+quotas:
+  - {user: ann, clientId: <default>, producer_byte_rate: 1MB, request_percentage: 12.5}
+schemas:
+  - {subject: ':.:', compatibility: full}
+  - {subject: order, schema: '["Part"]', references: [{name: Part, subject: part}]}
+  - {subject: part, file: part.avsc, compatibility: none, metadata: '{"properties": {"owner": "shop"}}'}
+  - {subject: ':.eu:event', schema: 'syntax = "proto3"; message Event { int32 id = 1; }'}
+  - {subject: json, schema: '{"type": "number", "maximum": 1.50}', normalize: true}
+"""
+
+
+@pytest.fixture(scope="module")
+def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    with contextlib.closing(Cluster(tmp_path_factory.mktemp("secured") / "cluster", secure=True)) as cluster:
+        cluster.start()
+        yield cluster
+
+
+def apply(cluster: Cluster, text: str, *options: object, **how: Any) -> CommandResult:
+    return cluster("apply", "-f", "-", *options, stdin=text, **how)
+
+
+def login(user: str, password: str) -> dict[str, str]:
+    return {"MOLDAU_SASL_USERNAME": user, "MOLDAU_SASL_PASSWORD": password}
+
+
+def topics_of(cluster: Cluster) -> dict[str, Any]:
+    return {topic["name"]: topic for topic in cluster("export", "topics", "-o", "json").json["topics"]}
+
+
+def test_an_export_reproduces_what_was_applied(tmp_path: pathlib.Path) -> None:
+    files, passwords = tmp_path / "files", tmp_path / "passwords"
+    for path, text in {files / "shop.yml": SHOP, files / "part.avsc": avro_record("Part"),
+                       files / ".github/ci.yaml": "on: push", passwords / "ann": "ann's secret\n"}.items():
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(text, encoding="utf-16", newline="\r\n")
+    with contextlib.closing(Cluster(tmp_path / "first", secure=True)) as first:
+        first.start()
+        blank = first("export").out
+        preview = first("apply", "-f", files, "--check", code=UNMET)
+        assert "+ topic no\n    + partitions: 2\n" in preview.out
+        assert first("export").out == blank
+        result = first("apply", "-f", files, "-o", "json")
+        assert {change["applied"] for change in result.json["changes"]} == {True}
+        assert first("apply", "-f", files).out == "no changes\n"
+        exported = first("export").out
+        assert "secret" not in f"{preview}{result}{exported}"
+        assert yaml.safe_load(exported) == first("export", "-o", "json").json
+        assert apply(first, exported, "--prune", "topics,configs,users,acls,quotas,schemas").out == "no changes\n"
+    with contextlib.closing(Cluster(tmp_path / "second", secure=True)) as second:
+        second.start()
+        assert "user ann needs a password" in apply(second, exported, code=USAGE).err
+        apply(second, exported, "--password-dir", passwords)
+        assert second("export").out == exported
+        assert second("apply", "-f", files).out == "no changes\n"
+
+
+def test_all_rejections_are_reported_before_any_change(secured: Cluster) -> None:
+    apply(secured, """{topics: [{name: kept}], schemas: [{subject: kept, schema: '"int"'}]}""")
+    before = secured("export").out
+    result = apply(secured, """topics:
+      - {name: fine}
+      - {name: large, replicationFactor: 5}
+      - {name: kept, partitions: 9, config: {min.compaction.lag.ms: 2, max.compaction.lag.ms: 1}}
+quotas: [{user: fine, producer_byte_rate: 1}, {user: a, connection_creation_rate: 1}]
+schemas: [{subject: fine, schema: '"int"'}, {subject: kept, schema: '"string"'}]""", code=USAGE)
+    assert all(f"standard input:{line}: " in result.err for line in (3, 4, 5, 6)), result
+    assert secured("export").out == before
+
+
+def test_pruning_needs_confirmation_and_stays_within_its_prefix(secured: Cluster) -> None:
+    def resources(*names: str) -> str:
+        return "\n---\n".join(json.dumps({
+            "topics": [{"name": name}], "users": [{"name": name, "passwordEnv": "PASSWORD"}],
+            "acls": [{"principal": name, "topic": name, "subject": name, "operations": "read"}],
+            "quotas": [{"user": name, "producer_byte_rate": 1000}],
+            "schemas": [{"subject": name, "schema": '"int"'}]}) for name in names)
+
+    env, prune = {"PASSWORD": "p"}, ["--prune", "topics,users,acls,quotas,schemas", "--prefix", "shop."]
+    apply(secured, resources("shop.a", "other"), env=env)
+    before = secured("export").out
+    apply(secured, resources("shop.b"), env=env)
+    assert "add --yes" in apply(secured, resources("shop.a"), *prune, env=env, code=USAGE).err
+    assert "applied 6 changes" in apply(secured, resources("shop.a"), *prune, "--yes", env=env).out
+    assert secured("export").out == before
+    secured("topic", "undelete", "shop.b")
+
+
+def test_a_retention_that_removes_messages_needs_confirmation(secured: Cluster) -> None:
+    secured("topic", "create", "log", "-c", "leader.replication.throttled.replicas=*", "-c", "segment.ms=1d")
+    secured.produce("log", ["a", "b"])
+    text = "topics: [{name: log, config: {retention.ms: %s}}]"
+    change, = apply(secured, text % "1h", "--prune", "configs", "-o", "json").json["changes"]
+    assert change["fields"].keys() == {"retention.ms", "segment.ms"}
+    assert "removes up to 2 messages" in apply(secured, text % 0, code=USAGE).err
+    assert topics_of(secured)["log"]["config"] == {"retention.ms": "3600000"}
+
+
+def test_a_user_rotates_passwords_but_cannot_lock_themselves_out(secured: Cluster) -> None:
+    user = "users: [{name: ci, passwordEnv: PASSWORD}]\n"
+    acl = "acls: [{principal: ci, cluster: true, operations: %s}]"
+    apply(secured, user + acl % "all", env={"PASSWORD": "old"})
+    assert "~ user ci" in apply(secured, user, env={"PASSWORD": "new\n"}).out
+    secured("topic", "list", env=login("ci", "old"), code=ERROR)
+    env = {**login("ci", "new"), "PASSWORD": "newer"}
+    result = apply(secured, user + acl % "describe", "--prune", "acls", "--yes", env=env, code=USAGE)
+    assert "would lock you out" in result.err and "this command logs in with" in result.err
+
+
+def test_a_team_needs_rights_only_on_its_topics(secured: Cluster) -> None:
+    apply(secured, """
+users: [{name: team, passwordEnv: PASSWORD}]
+acls: [{principal: team, topic: team., patternType: prefixed, operations: all}]""", env={"PASSWORD": "p"})
+    env = login("team", "p")
+    apply(secured, "topics: [{name: team.a}, {name: theirs}]", env=env, code=USAGE)
+    assert "applied 2 changes" in apply(secured, "topics: [{name: team.a}, {name: team.b}]", env=env).out
+    assert "team.b" in secured("export", "topics", env=env).out
+    assert not secured("export", env=env, code=ERROR).out
+
+
+def test_a_reference_follows_a_number_that_the_registry_has_skipped(secured: Cluster) -> None:
+    registry_of(secured).register("piece", avro_record("Old"))
+    secured("schema", "delete", "piece", "--permanent", "--yes")
+    text = json.dumps({"schemas": [
+        {"subject": "piece", "schema": avro_record("Piece")},
+        {"subject": "whole", "schema": '["Piece"]', "references": [{"name": "Piece", "subject": "piece"}]}]})
+    apply(secured, text)
+    apply(secured, text, "--check")
+
+
+def test_an_open_cluster_gains_partitions_and_replicas(three: Cluster) -> None:
+    three.start()
+    apply(three, three("export").out, "--check")
+    text = "topics: [{name: a, partitions: %d, replicationFactor: %d}]"
+    apply(three, text % (1, 1))
+    apply(three, text % (3, 2), to=1)
+    apply(three, text % (3, 2), "--check", to=2)
+    assert topics_of(three) == {"a": {"name": "a", "partitions": 3, "replicationFactor": 2}}
+    assert "No authorizer" in apply(three, "acls: [{principal: a, topic: a, operations: all}]", code=ERROR).err
+    user, env = "users: [{name: a, passwordEnv: PASSWORD}]", {"PASSWORD": "p"}
+    apply(three, user, env=env, to=2)
+    assert "can't be verified" in apply(three, user, "--check", env=env, code=UNMET, to=2).err
+
+
+def test_the_advertised_address_need_not_be_reachable(cluster: Cluster) -> None:
+    """As for a Job in a cluster that is set up for kubectl port-forward."""
+    with socket.socket() as refusing:
+        refusing.bind(("127.0.0.1", 0))
+        cluster.start("--set", f"single.endpoint=127.0.0.1:{refusing.getsockname()[1]}")
+        apply(cluster, "topics: [{name: a}]", "--timeout", 10)
+
+
+def test_missing_input_is_an_error(tmp_path: pathlib.Path) -> None:
+    for path, message in (("-", "is empty"), (tmp_path, "no .yaml"), (tmp_path / "a.yaml", "can't read")):
+        result = moldau("apply", "-f", path)
+        assert result.code == USAGE and message in result.err, result
