@@ -120,7 +120,7 @@ def comparable(text):
                     if key != "app.kubernetes.io/instance"}
         if isinstance(value, list):
             return [plain(one) for one in value]
-        return re.sub(r"^moldau-[bcdfghkmt2456789]{10}$", "moldau", value) if isinstance(value, str) else value
+        return re.sub(r"^(moldau.*)-[bcdfghkmt2456789]{10}$", r"\1", value) if isinstance(value, str) else value
 
     found = {}
     for (kind, _), one in objects(text).items():
@@ -132,7 +132,9 @@ def comparable(text):
             one["metadata"]["labels"] = {key: label for key, label
                                          in one["metadata"].get("labels", {}).items()
                                          if key != "app.kubernetes.io/name"}
-        if kind == "StatefulSet":
+        if kind == "Job":
+            one["metadata"].pop("annotations", None)  # Helm's hook
+        if kind in ("StatefulSet", "Job"):
             template = one["spec"]["template"]
             template["metadata"].pop("annotations", None)
             pod = template["spec"]

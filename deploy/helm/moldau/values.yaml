@@ -85,6 +85,14 @@ singleEndpoint: ""
 # Every broker serves the schema registry on port 8081, with TLS and authentication if tls.secret is set.
 schemaRegistry: false
 
+# Topics, users, ACLs, quotas and schemas, which a Job applies after each install and upgrade. See docs/apply.md.
+apply:
+  # File name: text. YAML files, and the schemas that they name. Empty: no Job.
+  files: {}
+  # With one entry for each user, named after the user.
+  passwordSecret: moldau-passwords
+  args: []  # such as [--prune=acls, --yes]
+
 # Objects for the Prometheus operator, and dashboards for Grafana's sidecar.
 monitoring: false
 # Where a browser finds the folder docs/ of this version, for the links in alerts:
