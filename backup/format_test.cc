@@ -72,6 +72,15 @@ class StoredBackup : public ::testing::Test {
 
     PartitionReader reader() { return {objects, events, ignore_bytes, 0}; }
     static void ignore_bytes(uint64_t) {}
+    std::vector<std::string> committed_values() {
+        std::vector<std::string> values;
+        const base::Status read = reader().read_committed([&](const kafka::Record& record) {
+            values.emplace_back(base::as_text(*record.value));
+            return base::ok();
+        });
+        EXPECT_EQ(read, base::ok());
+        return values;
+    }
 
     io::object::MemoryStore store;
     const tiering::KeyRing keys = tiering::testing::ring_of("a");
@@ -81,14 +90,14 @@ class StoredBackup : public ::testing::Test {
 };
 
 TEST_F(StoredBackup, HasItsCommittedRecords) {
-    std::vector<std::string> values;
-    ASSERT_TRUE(reader()
-                    .read_committed([&](const kafka::Record& record) {
-                        values.emplace_back(base::as_text(*record.value));
-                        return base::ok();
-                    })
-                    .ok());
-    EXPECT_THAT(values, ElementsAre("kept", "committed"));
+    EXPECT_THAT(committed_values(), ElementsAre("kept", "committed"));
+}
+
+TEST_F(StoredBackup, OutcomesTakeThePlaceOfMarkers) {
+    const std::string aborted_at_4 = "\x3a\x04\x08\x04\x10\x01",
+                      committed_at_6 = "\x3a\x02\x08\x06";
+    ASSERT_TRUE(events.MergeFromString(aborted_at_4 + committed_at_6));
+    EXPECT_THAT(committed_values(), ElementsAre("kept", "open"));
 }
 
 TEST_F(StoredBackup, VerifyNamesEachObjectThatIsMissingOrDamaged) {
