@@ -35,7 +35,8 @@ def test_the_chart_applies_files_to_a_secured_cluster(tmp_path: pathlib.Path) ->
                    client_properties=write("client", client))
         put_secret(tmp_path, "moldau-passwords", billing=write("billing", "of billing\n"))
         assert "applied 4 changes" in upgrade(2)
-        assert "orders" in moldau("topic", "list", "-X", "sasl.username=billing", "-X", "sasl.password=of billing")
+        assert "orders" in kubectl("exec", "moldau-0", "--", "bash", "-c",
+                                   "MOLDAU_SASL_USERNAME=billing MOLDAU_SASL_PASSWORD='of billing' moldau topic list")
         assert "no changes" in upgrade(2)
         assert "shop.yaml:2: topic orders has 2 partitions" in upgrade(1, code=1)
 

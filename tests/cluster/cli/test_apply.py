@@ -144,6 +144,19 @@ acls: [{principal: team, topic: team., patternType: prefixed, operations: all}]"
     assert not secured("export", env=env, code=ERROR).out
 
 
+def test_a_run_that_stops_reports_its_progress_and_can_be_repeated(secured: Cluster) -> None:
+    apply(secured, """
+users: [{name: half, passwordEnv: PASSWORD}]
+acls:
+  - {principal: half, cluster: true, subject: '*', operations: [read, describe_configs]}
+  - {principal: half, subject: half.a, operations: write}""", env={"PASSWORD": "p"})
+    text = """schemas: [{subject: half.a, schema: '"int"'}, {subject: half.b, schema: '"int"'}]"""
+    result = apply(secured, text, "-o", "json", env=login("half", "p"), code=ERROR)
+    assert [change["applied"] for change in result.json["changes"]] == [True, False]
+    assert "stopped at schema half.b, after 1 of 2 changes" in result.err
+    assert "applied 1 change\n" in apply(secured, text).out
+
+
 def test_a_reference_follows_a_number_that_the_registry_has_skipped(secured: Cluster) -> None:
     registry_of(secured).register("piece", avro_record("Old"))
     secured("schema", "delete", "piece", "--permanent", "--yes")
