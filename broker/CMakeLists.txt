@@ -49,7 +49,7 @@ moldau_library(broker
         console/acls.cc console/body.cc console/charts.cc console/cluster.cc console/configs.cc console/console.cc
         console/controllers.cc console/groups.cc console/messages.cc console/offsets.cc console/produce.cc
         console/reset.cc console/safety.cc console/sampler.cc console/timeline.cc console/topic_admin.cc
-        console/decoding.cc console/registry_session.cc console/subjects.cc
+        console/decoding.cc console/registry_session.cc console/session.cc console/subjects.cc
         console/topic_stats.cc console/topics.cc console/users.cc
         handlers/api_versions.cc handlers/auto_create_topics.cc handlers/controlled.cc handlers/delegation_tokens.cc
         handlers/delete_records.cc handlers/describe_client_quotas.cc handlers/describe_cluster.cc

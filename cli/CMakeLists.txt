@@ -42,7 +42,7 @@ moldau_library(cli
         client/profile.cc
         cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/balance.cc cluster/balance_view.cc
         cluster/balance_wait.cc cluster/brokers.cc cluster/deleted_topics.cc cluster/features.cc cluster/fetch.cc
-        cluster/group_report.cc cluster/groups.cc cluster/health.cc cluster/lag.cc cluster/log_dirs.cc cluster/look.cc
+        cluster/group_report.cc cluster/groups.cc cluster/health.cc cluster/log_dirs.cc cluster/look.cc
         cluster/offsets.cc cluster/overview.cc cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc
         cluster/tokens.cc cluster/topics.cc cluster/transactions.cc cluster/user_dump.cc cluster/users.cc
         cluster/quotas.cc cluster/voters.cc
@@ -92,7 +92,7 @@ moldau_test(cli_test
         client/socket_test.cc
         cluster/user_dump_test.cc
         cluster/balance_test.cc partitions/reassign_test.cc
-        cluster/features_test.cc cluster/health_test.cc cluster/lag_test.cc cluster/position_test.cc
+        cluster/features_test.cc cluster/health_test.cc cluster/position_test.cc
         cluster/quorum_test.cc cluster/restart_test.cc cluster/transactions_test.cc
         links/links_test.cc
         local/cluster_test.cc local/faults_test.cc local/folder_test.cc local/security_test.cc

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include <map>
 #include "absl/strings/str_join.h"
 #include "kafka/consumer_assignment.h"
 
@@ -205,27 +206,6 @@ std::vector<std::string> blocked_queues_text(const std::vector<BlockedQueue>& qu
         lines.push_back("share group " + key.first + " is blocked in " +
                         partitions_text(partitions) + ": " + key.second);
     return lines;
-}
-
-DescribeShareGroupOffsetsRequest share_offsets_request(const std::vector<std::string>& groups) {
-    DescribeShareGroupOffsetsRequest out;
-    for (const std::string& group : groups)
-        out.groups.push_back({.group_id = group, .topics = std::nullopt});
-    return out;
-}
-
-ShareOffsets share_offsets(const DescribeShareGroupOffsetsResponse::Group& group) {
-    ShareOffsets out;
-    for (const auto& topic : group.topics)
-        for (const auto& partition : topic.partitions) {
-            ShareOffset& offset = out[{topic.topic_name, partition.partition_index}];
-            offset.error_code = partition.error_code;
-            offset.blocked_by = partition.blocked_by;
-            if (partition.error_code != ErrorCode::none || partition.start_offset < 0) continue;
-            offset.start = partition.start_offset;
-            if (partition.lag >= 0) offset.lag = partition.lag;
-        }
-    return out;
 }
 
 }  // namespace kafka

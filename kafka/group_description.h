@@ -1,10 +1,8 @@
 #pragma once
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "base/ids.h"
@@ -12,7 +10,6 @@
 #include "kafka/messages/blocked_queue.h"
 #include "kafka/messages/consumer_group_describe.h"
 #include "kafka/messages/describe_groups.h"
-#include "kafka/messages/describe_share_group_offsets.h"
 #include "kafka/messages/share_group_describe.h"
 
 /// Groups of all types in one form, for the command line and the console. Each type has its own
@@ -69,18 +66,5 @@ std::string partitions_text(const TopicPartitions&);
 
 /// One line for each group and cause, as "share group workers is blocked in jobs-0, jobs-1: …".
 std::vector<std::string> blocked_queues_text(const std::vector<BlockedQueue>&);
-
-/// A share group's progress in one partition.
-struct ShareOffset {
-    std::optional<base::Offset> start;  // none until the group has stored one
-    std::optional<int64_t> lag;         // records from `start` on whose delivery is not complete
-    ErrorCode error_code = ErrorCode::none;
-    std::string blocked_by = {};  // empty: nothing
-};
-using ShareOffsets = std::map<std::pair<std::string, base::PartitionIndex>, ShareOffset>;
-
-/// Requests all partitions of each group.
-DescribeShareGroupOffsetsRequest share_offsets_request(const std::vector<std::string>& groups);
-ShareOffsets share_offsets(const DescribeShareGroupOffsetsResponse::Group&);
 
 }  // namespace kafka

@@ -87,18 +87,5 @@ TEST_F(GroupDescriptionTest, AMissingGroupHasOneError) {
     EXPECT_EQ(group_description(classic).error_code, ErrorCode::group_id_not_found);
 }
 
-TEST(ShareOffsetsTest, UnknownValuesAreEmpty) {
-    DescribeShareGroupOffsetsResponse::Group group;
-    auto& topic = group.topics.emplace_back();
-    topic.topic_name = "t";
-    topic.partitions = {{.partition_index = 0, .start_offset = 5, .lag = 2},
-                        {.partition_index = 1, .start_offset = -1},
-                        {.partition_index = 2, .error_code = ErrorCode::leader_not_available}};
-    ShareOffsets offsets = share_offsets(group);
-    EXPECT_EQ((offsets[{"t", 0}].lag), 2);
-    EXPECT_EQ((offsets[{"t", 1}].start), std::nullopt);
-    EXPECT_EQ((offsets[{"t", 2}].start), std::nullopt);
-}
-
 }  // namespace
 }  // namespace kafka

@@ -9,15 +9,18 @@
 //   kDataLoss            its response is malformed or too large, or it is not a Kafka broker
 //   kResourceExhausted   10,000 calls already wait for this connection
 //
-// Error codes inside a response are left to the caller.
+// Error codes inside a response are left to the caller. Operations report them by response_error().
 #pragma once
 #include <chrono>
 #include <memory>
 #include <string>
 #include <utility>
 
+#include <functional>
+#include <optional>
 #include "base/bytes.h"
 #include "base/function.h"
+#include "base/ids.h"
 #include "base/status.h"
 #include "kafka/wire.h"
 
@@ -69,26 +72,48 @@ struct Call {
     base::Function<void(base::Status)> done;
 };
 
-template <class Response, class Request>
-Call make_call(Request request, Callback<Response> done, const CallOptions& options = {}) {
+/// As the target of a call: a connected broker, or else each known and bootstrap broker in turn
+/// until one responds. The request may be sent more than once.
+inline constexpr base::BrokerId any_broker{-1};
+
+/// Sends a call to a broker. The operations of offsets.h and groups.h need nothing else, so
+/// commands, the console and links share them. It may complete the call inline.
+using SendCall = std::function<void(base::BrokerId, Call)>;
+
+/// `read` converts the Reply to a Value where it is decoded, which may be on another thread. `done`
+/// receives a base::Result<Value>.
+template <class Response, class Value, class Request, class Read, class Done>
+Call make_converting_call(Request request, Read read, Done done, const CallOptions& options = {}) {
     static_assert(Request::api.key == Response::api.key);
-    auto reply = std::make_shared<Reply<Response>>();
+    auto value = std::make_shared<base::Result<Value>>();
     Call call{.api = &Request::api, .options = options};
     call.encode = [request = std::move(request)](kafka::Version version, size_t headroom) {
         return kafka::encode(request, version, headroom);
     };
-    call.decode = [reply](Body body) -> base::Result<int32_t> {
-        ASSIGN_OR_RETURN(reply->response, kafka::decode<Response>(body.bytes, body.version));
-        reply->body = std::move(body);
-        if constexpr (requires { reply->response.throttle_time_ms; })
-            return reply->response.throttle_time_ms;
-        else return 0;
+    call.decode = [value, read = std::move(read)](Body body) mutable -> base::Result<int32_t> {
+        ASSIGN_OR_RETURN(auto response, kafka::decode<Response>(body.bytes, body.version));
+        int32_t throttle_time_ms = 0;
+        if constexpr (requires { response.throttle_time_ms; })
+            throttle_time_ms = response.throttle_time_ms;
+        *value = read(Reply<Response>{std::move(response), std::move(body)});
+        return throttle_time_ms;
     };
-    call.done = [reply, done = std::move(done)](const base::Status& status) mutable {
-        if (status.ok()) done(std::move(*reply));
-        else done(status);
+    call.done = [value, done = std::move(done)](const base::Status& status) mutable {
+        if (!status.ok()) *value = status;
+        done(std::move(*value));
     };
     return call;
 }
+
+template <class Response, class Request>
+Call make_call(Request request, Callback<Response> done, const CallOptions& options = {}) {
+    return make_converting_call<Response, Reply<Response>>(std::move(request), std::identity(),
+                                                           std::move(done), options);
+}
+
+/// An error code in a response as a status with the text "NAME (message)", or OK if there is none.
+base::Status response_error(kafka::ErrorCode, const std::optional<std::string>& message = {});
+/// The inverse of response_error(). The code is `none` for all other statuses.
+kafka::Error kafka_error(const base::Status&);
 
 }  // namespace kafka_client

@@ -13,10 +13,6 @@
 
 namespace kafka_client {
 
-/// As the target of a call: a connected broker, or else each known and bootstrap broker in turn
-/// until one responds. The request may be sent more than once.
-inline constexpr base::BrokerId any_broker{-1};
-
 /// The calls to a Kafka cluster. It is created, used and destroyed on one shard.
 ///
 /// A callback runs once, on the shard, and never inside the call that set it. Destroying the
@@ -36,6 +32,9 @@ class Client {
 
     /// The same for a call from make_call().
     virtual void send(base::BrokerId to, Call) = 0;
+    SendCall sender() {
+        return [this](base::BrokerId to, Call call) { send(to, std::move(call)); };
+    }
 
     /// Requests the leaders of these topics, or of all topics for nullopt, and learns the brokers.
     /// Never creates a topic. Topic ids are zero before Kafka 2.8.

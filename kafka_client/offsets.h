@@ -2,10 +2,12 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "base/function.h"
 #include "base/ids.h"
 #include "base/time.h"
 #include "kafka_client/cluster.h"
+#include "kafka_client/partitions.h"
 
 namespace kafka_client {
 
@@ -33,5 +35,37 @@ struct ListedOffset {
 void list_offsets(Client&, std::vector<OffsetQuery>,
                   base::Function<void(std::vector<base::Result<ListedOffset>>)> done,
                   bool read_committed = false);
+
+/// Selects the offsets to look up in addition to the end.
+struct BoundsQuery {
+    bool start = true;
+    bool local_start = false;  // needs brokers with tiered storage
+    bool stable = false;
+    std::vector<base::TimestampMs> times = {};
+};
+
+/// Offsets of one partition. They are valid only if `error` is OK.
+struct Bounds {
+    base::Offset start = 0;
+    base::Offset local_start = 0;  // the first on the leader's disk
+    base::Offset stable = 0;       // the last stable offset
+    base::Offset end = 0;          // the high watermark
+    /// For each time of the query: the first record from then on, or else `end`.
+    std::vector<base::Offset> at_times = {};
+    base::Status error = {};
+};
+using BoundsByPartition = std::map<TopicPartition, Bounds>;
+
+struct Leader {
+    base::BrokerId id;
+    /// With the epoch, a leader that the metadata has replaced can't report a stale end.
+    base::LeaderEpoch epoch = -1;
+};
+using PartitionLeaders = std::map<TopicPartition, Leader>;
+
+/// Sends one round of ListOffsets for each kind of offset, without retries. A partition that fails
+/// is left out of the later rounds, so a leader that hangs costs one timeout.
+void find_bounds(SendCall, PartitionLeaders, const BoundsQuery&,
+                 base::Function<void(BoundsByPartition)> done);
 
 }  // namespace kafka_client

@@ -136,8 +136,9 @@ PURE = [
     r"broker/(metrics/changes|monitor/probes|console/(charts|safety|timeline))",
     r"broker/(requests/(planned_moves|produce_window)|rpc/produce_queues)",
     r"client/(cluster/(addresses|liveness)|consumer/record_cursor|producer/(batch|record_buffer|send_queue)|wire/\w+)",
-    r"cli/(cluster/(lag|position)|records/(filter|scan)|terminal/time_text)",
     r"cli/apply/(export|plan|plan_(acls|quotas|schemas|topics|users)|yaml_\w+)",
+    r"kafka_client/(lag|quorum|search)",
+    r"cli/(cluster/position|records/(filter|scan)|terminal/time_text)",
     r"lab/checker/(checker|client_waits|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",
 ]
 IMPURE = [

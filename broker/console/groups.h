@@ -1,42 +1,30 @@
 #pragma once
-#include <map>
-#include <optional>
 #include <string>
 
+#include <vector>
 #include "base/function.h"
 #include "broker/console/offsets.h"
 #include "broker/console/session.h"
-#include "kafka/group_description.h"
+#include "kafka_client/lag.h"
 
 namespace broker::console {
 
-/// A group as its coordinator reports it.
-struct GroupState {
-    struct Partition {
-        std::optional<base::Offset> committed;  // of a share group: its start offset
-        std::optional<int64_t> share_lag;       // as the coordinator computed it
-        base::Status error;                     // why a share group's start offset is unknown
-        std::string member;                     // empty: not assigned, or shared
-        size_t member_count = 0;
-        std::string blocked_by = {};  // of a share group; empty: nothing
-    };
-    kafka::GroupDescription description;
-    /// Those that are assigned, and those of topics in which the group has an offset.
-    std::map<NamedPartition, Partition> partitions;
-
-    bool is_shared() const { return description.type == kafka::GroupType::share; }
-};
+using kafka_client::GroupProgress;
 
 /// No broker lists the groups of a leaderless offsets partition, or reports an error for them.
 bool has_offline_coordinator(const metadata::Image&);
 
 /// Finds a group of any type. Fails with kNotFound if there is no such group.
 void load_group(const Session&, const std::string& name,
-                base::Function<void(base::Result<GroupState>)> done);
+                base::Function<void(base::Result<GroupProgress>)> done);
+
+/// Those that are assigned, and all of the topics in which the group has an offset: the user is
+/// known to be allowed to describe these.
+std::vector<NamedPartition> group_partitions(const GroupProgress&, const metadata::Image&);
 
 /// `lag` is null if that of a partition with a committed offset is unknown; `known_lag` is the
-/// sum of the others. `ends` has all partitions of the group.
-Json group_json(const GroupState&, const BoundsByPartition& ends);
+/// sum of the others. `ranges` has all partitions of the group.
+Json group_json(const GroupProgress&, const kafka_client::OffsetRanges& ranges);
 
 /// Lists groups in name order. If there are more, the response has `next`, to pass as `after`.
 /// `find` is a case-insensitive substring of the name; `limit` is 25 by default, and at most 500.

@@ -7,15 +7,14 @@ namespace {
 
 TEST(ConsoleGroupsTest, LagIsUnknownWhileAPartitionHasNoLeader) {
     const NamedPartition first{"t", 0}, second{"t", 1}, uncommitted{"t", 2};
-    GroupState group;
-    group.partitions[first].committed = 3;
-    group.partitions[second].committed = 0;
-    group.partitions[uncommitted].member = "m";
-    BoundsByPartition ends;
-    for (const auto& tp : {first, second, uncommitted}) ends[tp].end = 10;
+    GroupProgress group;
+    group.offsets[first].committed = 3;
+    group.offsets[second].committed = 0;
+    kafka_client::OffsetRanges ends;
+    for (const auto& tp : {first, second, uncommitted}) ends[tp] = kafka_client::OffsetRange{0, 10};
     EXPECT_EQ(group_json(group, ends)["lag"], 17);
 
-    ends[second].error = base::unavailable("no leader");
+    ends[second] = base::unavailable("no leader");
     const auto json = group_json(group, ends);
     EXPECT_TRUE(json["lag"].is_null());
     EXPECT_EQ(json["known_lag"], 7);
@@ -26,17 +25,17 @@ TEST(ConsoleGroupsTest, LagIsUnknownWhileAPartitionHasNoLeader) {
 
 TEST(ConsoleGroupsTest, TheLagOfAShareGroupIsItsCoordinators) {
     const NamedPartition first{"t", 0}, second{"t", 1};
-    GroupState group;
+    GroupProgress group;
     group.description.type = kafka::GroupType::share;
-    group.partitions[first] = {.committed = 3, .share_lag = 2};
-    group.partitions[second].error = base::unavailable("loading");
-    BoundsByPartition ends;
-    ends[first].end = 10;
-    ends[second].end = 0;
+    group.offsets[first] = {.committed = 3, .share_lag = 2};
+    group.offsets[second].error_code = kafka::ErrorCode::coordinator_load_in_progress;
+    kafka_client::OffsetRanges ends;
+    ends[first] = kafka_client::OffsetRange{0, 10};
+    ends[second] = kafka_client::OffsetRange{0, 0};
     const auto json = group_json(group, ends);
     EXPECT_TRUE(json["lag"].is_null());
     EXPECT_EQ(json["known_lag"], 2);
-    EXPECT_EQ(json["partitions"][1]["error"], "loading");
+    EXPECT_EQ(json["partitions"][1]["error"], "COORDINATOR_LOAD_IN_PROGRESS");
 }
 
 }  // namespace

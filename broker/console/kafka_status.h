@@ -41,6 +41,12 @@ inline base::Status status_of_code(kafka::ErrorCode code,
     }
 }
 
+/// The same for the status of an operation of kafka_client/.
+inline base::Status user_status(const base::Status& status) {
+    const auto [code, message] = kafka_client::kafka_error(status);
+    return code == kafka::ErrorCode::none ? status : status_of_code(code, message);
+}
+
 /// The HTTP response for a status that is not OK.
 inline http::Response error_response_for(const base::Status& status) {
     const auto reason = base::message(status);

@@ -121,7 +121,7 @@ base::Result<MessageFilter> parse_message_filter(const Query& query) {
 
 Scan partition_scan(const MessagesRequest& request, const Bounds& bounds) {
     const auto newest = bounds.end - static_cast<base::Offset>(request.limit);
-    const auto first = request.time ? bounds.at_time : request.offset.value_or(newest);
+    const auto first = request.time ? bounds.at_times.front() : request.offset.value_or(newest);
     Scan scan{.topic = request.topic,
               .ranges = {{request.partition, std::max(first, bounds.start), bounds.end}},
               .read_committed = false,
@@ -169,7 +169,7 @@ void list_messages(const Session& session, const Query& query, Reply reply) {
     const auto request = parse_messages_request(query);
     if (!request.ok()) return reply(error_response_for(request.status()));
     find_bounds(session, {NamedPartition{request->topic, request->partition}},
-                {.time = request->time},
+                bounds_at(request->time),
                 [session, request = *request,
                  reply = std::move(reply)](const BoundsByPartition& found) mutable {
                     const auto& bounds = found.begin()->second;

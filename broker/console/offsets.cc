@@ -1,99 +1,14 @@
 #include "broker/console/offsets.h"
 
 #include <algorithm>
-#include <memory>
+#include <utility>
 
 #include "broker/console/kafka_status.h"
 #include "broker/console/parameters.h"
-#include "kafka/messages/list_offsets.h"
 
 namespace broker::console {
 
 namespace {
-
-using kafka::ListOffsetsRequest;
-using kafka::ListOffsetsResponse;
-
-/// One round of ListOffsets for each kind of offset. A partition that fails is left out of the
-/// later rounds, so a leader that hangs costs one timeout.
-class BoundsLookup : public std::enable_shared_from_this<BoundsLookup> {
-  public:
-    BoundsLookup(Session session, const std::vector<NamedPartition>& partitions,
-                 const BoundsQuery& query, base::Function<void(BoundsByPartition)> done)
-        : session_(std::move(session)), done_(std::move(done)) {
-        constexpr int64_t latest = -1, earliest = -2;
-        for (const auto& tp : partitions) found_[tp] = {};
-        // Offsets only grow, so in this order none of them can be past the end.
-        if (query.start) rounds_.push_back({earliest, 0, &Bounds::start});
-        if (query.stable) rounds_.push_back({latest, 1, &Bounds::stable});
-        rounds_.push_back({latest, 0, &Bounds::end});
-        if (query.time) rounds_.push_back({*query.time, 0, &Bounds::at_time});
-    }
-
-    void run(size_t round = 0) {
-        if (round == rounds_.size()) return done_(std::move(found_));
-        const auto requests = requests_by_leader(rounds_[round]);
-        if (requests.empty()) return done_(std::move(found_));
-        pending_ = requests.size();
-        for (const auto& entry : requests)
-            session_.send<ListOffsetsResponse>(
-                entry.second, ListOffsetsRequest::api.versions.to,
-                [self = shared_from_this(), round,
-                 topics = entry.second.topics](const base::Result<ListOffsetsResponse>& response) {
-                    if (response.ok()) self->apply(*response, self->rounds_[round]);
-                    else self->fail(topics, response.status());
-                    if (--self->pending_ == 0) self->run(round + 1);
-                });
-    }
-
-  private:
-    struct Round {
-        int64_t timestamp;
-        int8_t isolation_level;
-        base::Offset Bounds::*field;
-    };
-
-    /// Leaderless and unknown partitions are sent too: the handler authorizes the user before it
-    /// reveals which of the two applies.
-    std::map<base::BrokerId, ListOffsetsRequest> requests_by_leader(const Round& round) const {
-        std::map<base::BrokerId, ListOffsetsRequest> out;
-        for (const auto& [tp, bounds] : found_) {
-            if (!bounds.error.ok()) continue;
-            auto& request = out[leader_of(session_.image(), tp.first, tp.second)];
-            request.replica_id = -1;
-            request.isolation_level = round.isolation_level;
-            if (request.topics.empty() || request.topics.back().name != tp.first)
-                request.topics.push_back({.name = tp.first, .partitions = {}});
-            request.topics.back().partitions.push_back(
-                {.partition_index = tp.second, .timestamp = round.timestamp});
-        }
-        return out;
-    }
-
-    void apply(const ListOffsetsResponse& response, const Round& round) {
-        for (const auto& topic : response.topics)
-            for (const auto& partition : topic.partitions) {
-                auto& bounds = found_[{topic.name, partition.partition_index}];
-                bounds.error = status_of_code(partition.error_code);
-                const bool by_time = round.timestamp >= 0;
-                const bool later = partition.offset < 0 || partition.offset > bounds.end;
-                bounds.*round.field = by_time && later ? bounds.end : partition.offset;
-            }
-    }
-
-    void fail(const std::vector<ListOffsetsRequest::ListOffsetsTopic>& topics,
-              const base::Status& error) {
-        for (const auto& topic : topics)
-            for (const auto& partition : topic.partitions)
-                found_[{topic.name, partition.partition_index}].error = error;
-    }
-
-    const Session session_;
-    base::Function<void(BoundsByPartition)> done_;
-    std::vector<Round> rounds_;
-    BoundsByPartition found_;
-    size_t pending_ = 0;
-};
 
 struct OffsetsRequest {
     std::vector<NamedPartition> partitions;
@@ -103,8 +18,8 @@ struct OffsetsRequest {
 base::Result<OffsetsRequest> parse_offsets_request(const Query& query,
                                                    const metadata::Topic& topic) {
     constexpr int64_t max_partitions = 1000;
-    OffsetsRequest out;
-    ASSIGN_OR_RETURN(out.bounds.time, integer_parameter(query, "time"));
+    ASSIGN_OR_RETURN(const auto time, integer_parameter(query, "time"));
+    OffsetsRequest out{.bounds = bounds_at(time)};
     ASSIGN_OR_RETURN(out.bounds.stable, switch_parameter(query, "isolation", "read_committed",
                                                          "read_uncommitted", false));
     ASSIGN_OR_RETURN(const auto first, integer_parameter(query, "first", 0, INT32_MAX));
@@ -129,7 +44,7 @@ Json offsets_json(const BoundsByPartition& found, const BoundsQuery& query,
         }
         Json row{{"partition", tp.second}, {"start", bounds.start}, {"end", bounds.end}};
         if (query.stable) row["stable"] = bounds.stable;
-        if (query.time) row["at_time"] = bounds.at_time;
+        if (!query.times.empty()) row["at_time"] = bounds.at_times.front();
         offsets.push_back(std::move(row));
     }
     return {{"offsets", std::move(offsets)},
@@ -146,9 +61,22 @@ base::BrokerId leader_of(const metadata::Image& image, const std::string& topic,
     return partition == nullptr ? metadata::kNoBroker : partition->leader;
 }
 
+BoundsQuery bounds_at(std::optional<base::TimestampMs> time) {
+    return time ? BoundsQuery{.times = {*time}} : BoundsQuery{};
+}
+
 void find_bounds(const Session& session, const std::vector<NamedPartition>& partitions,
                  const BoundsQuery& query, base::Function<void(BoundsByPartition)> done) {
-    std::make_shared<BoundsLookup>(session, partitions, query, std::move(done))->run();
+    // Leaderless and unknown partitions are sent too: the handler authorizes the user before it
+    // reveals which of the two applies.
+    kafka_client::PartitionLeaders leaders;
+    for (const auto& tp : partitions)
+        leaders[tp] = {leader_of(session.image(), tp.first, tp.second)};
+    auto on_found = [done = std::move(done)](BoundsByPartition found) mutable {
+        for (auto& [tp, bounds] : found) bounds.error = user_status(bounds.error);
+        done(std::move(found));
+    };
+    kafka_client::find_bounds(session.sender(), std::move(leaders), query, std::move(on_found));
 }
 
 void list_offsets(const Session& session, const Query& query, Reply reply) {

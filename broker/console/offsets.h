@@ -1,37 +1,25 @@
 #pragma once
-#include <map>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "base/function.h"
 #include "base/ids.h"
 #include "broker/console/session.h"
+#include "kafka_client/offsets.h"
 
 namespace broker::console {
 
-using NamedPartition = std::pair<std::string, base::PartitionIndex>;  // topic and partition
+using NamedPartition = kafka_client::TopicPartition;
+using kafka_client::Bounds;
+using kafka_client::BoundsByPartition;
+using kafka_client::BoundsQuery;
 
 /// Returns kNoBroker if the partition has no leader, or does not exist.
 base::BrokerId leader_of(const metadata::Image&, const std::string& topic, base::PartitionIndex);
 
-/// Selects the offsets to look up in addition to the end.
-struct BoundsQuery {
-    bool start = true;
-    bool stable = false;
-    std::optional<base::TimestampMs> time = {};
-};
-
-/// Offsets of one partition. They are valid only if `error` is OK.
-struct Bounds {
-    base::Offset start = 0;
-    base::Offset at_time = 0;  // of the first record from that time on, or else `end`
-    base::Offset stable = 0;   // the last stable offset
-    base::Offset end = 0;      // the high watermark
-    base::Status error = {};
-};
-using BoundsByPartition = std::map<NamedPartition, Bounds>;
+/// The start, the end, and the offset at `time` if there is one.
+BoundsQuery bounds_at(std::optional<base::TimestampMs> time);
 
 /// Sends ListOffsets to the leaders. The result has every partition, with its offsets or an error.
 void find_bounds(const Session&, const std::vector<NamedPartition>&, const BoundsQuery&,

@@ -12,8 +12,7 @@
 #include "broker/console/offsets.h"
 #include "broker/console/parameters.h"
 #include "controller/decisions/names.h"
-#include "kafka/messages/alter_share_group_offsets.h"
-#include "kafka/messages/offset_commit.h"
+#include "kafka_client/groups.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::console {
@@ -30,7 +29,7 @@ struct ResetTarget {
     base::Offset requested(const Bounds& bounds) const {
         if (to == "earliest") return bounds.start;
         if (to == "latest") return bounds.end;
-        return to == "time" ? bounds.at_time : *offset;
+        return to == "time" ? bounds.at_times.front() : *offset;
     }
 };
 
@@ -44,12 +43,12 @@ struct ResetRequest {
     std::map<NamedPartition, OffsetChange> changes;
 };
 
-std::optional<base::Offset> committed_in(const GroupState& group, const NamedPartition& tp) {
-    const auto found = group.partitions.find(tp);
-    return found == group.partitions.end() ? std::nullopt : found->second.committed;
+std::optional<base::Offset> committed_in(const GroupProgress& group, const NamedPartition& tp) {
+    const auto found = group.offsets.find(tp);
+    return found == group.offsets.end() ? std::nullopt : found->second.committed;
 }
 
-base::Status check_no_members(const base::Result<GroupState>& group) {
+base::Status check_no_members(const base::Result<GroupProgress>& group) {
     RETURN_IF_ERROR(group.status());
     const size_t count = group->description.members.size();
     if (count == 0) return base::ok();
@@ -69,14 +68,13 @@ base::Result<ResetTarget> parse_reset_target(const Query& query) {
 }
 
 base::Result<std::vector<NamedPartition>> partitions_to_reset(const Query& query,
-                                                              const GroupState& group,
+                                                              const GroupProgress& group,
                                                               const metadata::Image& image) {
     ASSIGN_OR_RETURN(const auto only, integer_parameter(query, "partition", 0, INT32_MAX));
     std::vector<NamedPartition> out;
     if (!query.contains("topic")) {
         if (only) return base::invalid("a partition needs its topic");
-        for (const auto& entry : group.partitions) out.push_back(entry.first);
-        return out;
+        return group_partitions(group, image);
     }
     const auto topic = image.topic(query.at("topic"));
     if (!topic) return base::not_found("there is no such topic");
@@ -86,7 +84,7 @@ base::Result<std::vector<NamedPartition>> partitions_to_reset(const Query& query
     return out;
 }
 
-Json preview_json(const GroupState& group, const ResetTarget& target,
+Json preview_json(const GroupProgress& group, const ResetTarget& target,
                   const BoundsByPartition& found) {
     auto rows = Json::array();
     for (const auto& [tp, bounds] : found) {
@@ -133,7 +131,7 @@ base::Result<ResetRequest> parse_reset_request(const std::string& posted) {
     return out;
 }
 
-base::Status check_changes(const ResetRequest& request, const GroupState& group,
+base::Status check_changes(const ResetRequest& request, const GroupProgress& group,
                            const BoundsByPartition& found) {
     for (const auto& [tp, change] : request.changes) {
         const auto& bounds = found.at(tp);
@@ -149,88 +147,42 @@ base::Status check_changes(const ResetRequest& request, const GroupState& group,
     return base::ok();
 }
 
-/// The coordinator may accept some topics and reject others.
-class ResetOutcome {
-  public:
-    void add(kafka::ErrorCode code, const std::string& subject) {
-        if (code == kafka::ErrorCode::none) ++committed_;
-        else if (code == kafka::ErrorCode::unknown_member_id ||
-                 code == kafka::ErrorCode::non_empty_group)
-            error_.Update(base::precondition(
-                fmt::format("a consumer has joined the group; {}", kStopConsumers)));
-        else error_.Update(status_of_code(code, fmt::format("{}: {}", subject, kafka::name(code))));
+base::Status reset_error(kafka::ErrorCode code, const std::string& subject) {
+    if (code == kafka::ErrorCode::unknown_member_id || code == kafka::ErrorCode::non_empty_group)
+        return base::precondition(
+            fmt::format("a consumer has joined the group; {}", kStopConsumers));
+    return status_of_code(code, fmt::format("{}: {}", subject, kafka::name(code)));
+}
+
+http::Response reset_response(const base::Result<kafka_client::StoredOffsets>& stored) {
+    base::Status error = reset_error(kafka_client::kafka_error(stored.status()).code, "the group");
+    if (!error.ok()) return error_response_for(error);
+    if (!stored.ok())
+        return error_response(503,
+                              base::message(stored.status()) + "; the offsets may have been reset");
+    size_t committed = 0;
+    for (const auto& [tp, status] : *stored) {
+        if (status.ok()) ++committed;
+        else
+            error.Update(reset_error(kafka_client::kafka_error(status).code,
+                                     fmt::format("{}-{}", tp.first, tp.second)));
     }
-
-    http::Response response() const {
-        if (error_.ok()) return json_response({{"partitions", committed_}});
-        if (committed_ == 0) return error_response_for(error_);
-        return error_response_for(
-            {error_.code(), fmt::format("only {} of the partitions were reset; {}", committed_,
-                                        base::message(error_))});
-    }
-
-  private:
-    size_t committed_ = 0;
-    base::Status error_;
-};
-
-http::Response reset_response(const kafka::OffsetCommitResponse& response) {
-    ResetOutcome outcome;
-    for (const auto& topic : response.topics)
-        for (const auto& p : topic.partitions)
-            outcome.add(p.error_code, fmt::format("{}-{}", topic.name, p.partition_index));
-    return outcome.response();
+    if (error.ok()) return json_response({{"partitions", committed}});
+    if (committed == 0) return error_response_for(error);
+    return error_response_for({error.code(), fmt::format("only {} of the partitions were reset; {}",
+                                                         committed, base::message(error))});
 }
 
-http::Response reset_response(const kafka::AlterShareGroupOffsetsResponse& response) {
-    ResetOutcome outcome;
-    if (response.error_code != kafka::ErrorCode::none)
-        outcome.add(response.error_code, "the group");
-    for (const auto& topic : response.responses)
-        for (const auto& p : topic.partitions)
-            outcome.add(p.error_code, fmt::format("{}-{}", topic.topic_name, p.partition_index));
-    return outcome.response();
+void store_changes(const Session& session, const ResetRequest& reset, bool shared, Reply reply) {
+    kafka_client::TopicOffsets offsets;
+    for (const auto& [tp, change] : reset.changes) offsets[tp] = change.offset;
+    kafka_client::store_group_offsets(
+        {session.sender()}, kafka_client::commit_request(reset.group, offsets), shared,
+        [reply = std::move(reply)](const auto& stored) mutable { reply(reset_response(stored)); });
 }
 
-template <class Response, class Request>
-void send_reset(const Session& session, const Request& request, kafka::Version version,
-                Reply reply) {
-    session.send<Response>(
-        request, version,
-        [reply = std::move(reply)](const base::Result<Response>& response) mutable {
-            reply(response.ok() ? reset_response(*response)
-                                : error_response(503, base::message(response.status()) +
-                                                          "; the offsets may have been reset"));
-        });
-}
-
-void alter_start_offsets(const Session& session, const ResetRequest& reset, Reply reply) {
-    kafka::AlterShareGroupOffsetsRequest request;
-    request.group_id = reset.group;
-    for (const auto& [tp, change] : reset.changes) {
-        if (request.topics.empty() || request.topics.back().topic_name != tp.first)
-            request.topics.emplace_back().topic_name = tp.first;
-        request.topics.back().partitions.push_back(
-            {.partition_index = tp.second, .start_offset = change.offset});
-    }
-    send_reset<kafka::AlterShareGroupOffsetsResponse>(
-        session, request, kafka::AlterShareGroupOffsetsRequest::api.versions.to, std::move(reply));
-}
-
-void commit_changes(const Session& session, const ResetRequest& reset, Reply reply) {
-    kafka::OffsetCommitRequest request;
-    request.group_id = reset.group;
-    for (const auto& [tp, change] : reset.changes) {
-        if (request.topics.empty() || request.topics.back().name != tp.first)
-            request.topics.emplace_back().name = tp.first;
-        request.topics.back().partitions.push_back(
-            {.partition_index = tp.second, .committed_offset = change.offset});
-    }
-    constexpr kafka::Version by_topic_name = 8;
-    send_reset<kafka::OffsetCommitResponse>(session, request, by_topic_name, std::move(reply));
-}
-
-void check_and_commit(const Session& session, ResetRequest request, GroupState group, Reply reply) {
+void check_and_commit(const Session& session, ResetRequest request, GroupProgress group,
+                      Reply reply) {
     std::vector<NamedPartition> partitions;
     for (const auto& entry : request.changes) partitions.push_back(entry.first);
     find_bounds(session, partitions, {},
@@ -238,8 +190,7 @@ void check_and_commit(const Session& session, ResetRequest request, GroupState g
                  reply = std::move(reply)](const BoundsByPartition& found) mutable {
                     if (const auto status = check_changes(request, group, found); !status.ok())
                         return reply(error_response_for(status));
-                    const auto store = group.is_shared() ? alter_start_offsets : commit_changes;
-                    store(session, request, std::move(reply));
+                    store_changes(session, request, group.is_shared(), std::move(reply));
                 });
 }
 
@@ -250,12 +201,12 @@ void preview_reset(const Session& session, const Query& query, Reply reply) {
     if (!target.ok()) return reply(error_response_for(target.status()));
     load_group(session, text_parameter(query, "group"),
                [session, query, target = *target,
-                reply = std::move(reply)](base::Result<GroupState> group) mutable {
+                reply = std::move(reply)](base::Result<GroupProgress> group) mutable {
                    if (const auto status = check_no_members(group); !status.ok())
                        return reply(error_response_for(status));
                    const auto partitions = partitions_to_reset(query, *group, session.image());
                    if (!partitions.ok()) return reply(error_response_for(partitions.status()));
-                   find_bounds(session, *partitions, {.time = target.time},
+                   find_bounds(session, *partitions, bounds_at(target.time),
                                [state = *std::move(group), target,
                                 reply = std::move(reply)](const BoundsByPartition& found) mutable {
                                    reply(json_response(preview_json(state, target, found)));
@@ -268,7 +219,7 @@ void reset_offsets(const Session& session, const std::string& body, Reply reply)
     if (!request.ok()) return reply(error_response_for(request.status()));
     load_group(session, request->group,
                [session, request = *request,
-                reply = std::move(reply)](base::Result<GroupState> group) mutable {
+                reply = std::move(reply)](base::Result<GroupProgress> group) mutable {
                    if (const auto status = check_no_members(group); !status.ok())
                        return reply(error_response_for(status));
                    check_and_commit(session, std::move(request), *std::move(group),

@@ -202,16 +202,8 @@ bool MessageFilter::matches(const kafka::Record& record) {
     if (key &&
         (!record.key || (base::as_text(*record.key) != *key && keys.decode(*record.key) != key)))
         return false;
-    if (!text) return true;
+    if (!text || kafka_client::record_contains(record, text->pattern(), part)) return true;
     const auto searched = [this](Part candidate) { return part == Part::any || part == candidate; };
-    const auto found = [this](const std::optional<base::View>& bytes) {
-        return bytes && text->found_in(base::as_text(*bytes));
-    };
-    if (searched(Part::key) && found(record.key)) return true;
-    if (searched(Part::value) && found(record.value)) return true;
-    if (searched(Part::headers))
-        for (const auto& header : record.headers)
-            if (text->found_in(header.key) || found(header.value)) return true;
     const auto found_decoded = [this](const std::optional<base::View>& bytes,
                                       SearchDecoder& decoder) {
         const auto json = bytes ? decoder.decode(*bytes) : std::nullopt;

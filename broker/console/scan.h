@@ -12,6 +12,7 @@
 #include "broker/console/text_search.h"
 #include "kafka/messages/fetch.h"
 #include "kafka/records/records.h"
+#include "kafka_client/search.h"
 
 namespace broker::console {
 
@@ -44,7 +45,7 @@ inline constexpr PayloadLimits kWholeMessage{16 << 20, 16 << 20, 10'000};
 
 /// A record matches if it meets all conditions that are set.
 struct MessageFilter {
-    enum class Part : uint8_t { any, key, value, headers };
+    using Part = kafka_client::RecordPart;
 
     std::optional<std::string> key;  // the whole key
     std::optional<TextSearch> text;

@@ -12,7 +12,7 @@
 #include "io/http/server.h"
 #include "io/shard.h"
 #include "kafka/errors.h"
-#include "kafka/header.h"
+#include "kafka_client/call.h"
 #include "metadata/image.h"
 
 namespace broker::console {
@@ -42,27 +42,20 @@ class Session {
     const metadata::Image& image() const { return *image_; }
     const RegistrySession& schemas() const { return schemas_; }
 
+    /// Sends calls as the console's user. Their content determines the broker. Responses are
+    /// decoded on the thread pool, where alone their records are valid.
+    kafka_client::SendCall sender() const;
+
     /// Sends a request as the console's user. `read` converts the response on the thread pool, and
     /// `done` receives a base::Result of its value on the shard.
     template <class Response, class Request, class Read, class Done>
     void send(const Request& request, kafka::Version version, Read read, Done done) const {
         using Value = typename UnwrapResult<std::invoke_result_t<Read&, const Response&>>::type;
-        if (*kafka_ == nullptr)
-            return done(base::Result<Value>(base::unavailable("the broker is stopping")));
-        auto frame = kafka::encode_request(0, "moldau-console", request, version);
-        auto on_response = [monitor_shards = monitor_shards_, version, read = std::move(read),
-                            done = std::move(done)](base::Result<base::Bytes> bytes) mutable {
-            monitor_shards->block([monitor_shards, version, read = std::move(read),
-                                   done = std::move(done), bytes = std::move(bytes)]() mutable {
-                auto result = bytes.ok() ? decode_and_read<Value, Response>(*bytes, version, read)
-                                         : base::Result<Value>(bytes.status());
-                monitor_shards->at(0).post(
-                    [done = std::move(done), result = std::move(result)]() mutable {
-                        done(std::move(result));
-                    });
-            });
+        auto read_reply = [read = std::move(read)](const auto& reply) mutable {
+            return read(reply.response);
         };
-        (*kafka_)->send(client_info_, std::move(frame.bytes), std::move(on_response));
+        send_call(kafka_client::make_converting_call<Response, Value>(
+            request, std::move(read_reply), std::move(done), {.versions = {version, version}}));
     }
     /// Passes the response itself to `done`. Only for responses without records.
     template <class Response, class Request, class Done>
@@ -82,12 +75,7 @@ class Session {
     }
 
   private:
-    template <class Value, class Response, class Read>
-    static base::Result<Value> decode_and_read(base::View bytes, kafka::Version version,
-                                               Read& read) {
-        ASSIGN_OR_RETURN(const Response response, kafka::decode_response<Response>(bytes, version));
-        return read(response);
-    }
+    void send_call(kafka_client::Call) const;
 
     std::shared_ptr<KafkaClient*> kafka_;
     io::Shards* monitor_shards_;

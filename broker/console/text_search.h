@@ -15,6 +15,7 @@ class TextSearch {
     static base::Result<TextSearch> compile(const std::string& text);
 
     bool found_in(std::string_view bytes) const { return pattern_.found_in(bytes); }
+    const base::Regex& pattern() const { return pattern_; }
 
   private:
     explicit TextSearch(base::Regex pattern) : pattern_(std::move(pattern)) {}

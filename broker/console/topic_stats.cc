@@ -12,7 +12,7 @@
 #include "kafka/group_description.h"
 #include "kafka/messages/describe_log_dirs.h"
 #include "kafka/messages/list_groups.h"
-#include "kafka/messages/offset_fetch.h"
+#include "kafka_client/groups.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
 
@@ -80,8 +80,6 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
   private:
     static constexpr size_t max_groups = 5000, batch_size = 100, max_named = 20;
     using Batch = std::vector<kafka::ListGroupsResponse::ListedGroup>;
-    /// Pairs of topic and group; kUnavailable if a group is missing.
-    using Found = base::Result<std::set<std::pair<std::string, std::string>>>;
 
     /// Batches the groups by coordinator, because an OffsetFetch goes to only one.
     void plan(const kafka::ListGroupsResponse& listed) {
@@ -103,84 +101,63 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
             if (!batch.empty()) batches_.push_back(std::move(batch));
     }
 
-    /// For OffsetFetch and DescribeShareGroupOffsets.
-    template <class Response>
-    static Found topics_with_offsets(const Response& response) {
-        std::set<std::pair<std::string, std::string>> found;
-        for (const auto& group : response.groups) {
-            if (group.error_code == kafka::ErrorCode::group_authorization_failed) continue;
-            if (group.error_code != kafka::ErrorCode::none)
-                return base::unavailable(error_text(group.error_code));
-            for (const auto& topic : group.topics) {
-                if constexpr (requires { topic.name; }) found.emplace(topic.name, group.group_id);
-                else found.emplace(topic.topic_name, group.group_id);
-            }
-        }
-        return found;
-    }
-
-    template <class Response>
-    static Found assigned_topics(const Response& response) {
-        std::set<std::pair<std::string, std::string>> found;
-        for (const auto& described : response.groups) {
-            const kafka::GroupDescription group = kafka::group_description(described);
-            for (const auto& member : group.members)
-                for (const auto& tp : member.partitions) found.emplace(tp.first, group.group_id);
-        }
-        return found;
-    }
-
-    template <class Response, class Request>
-    void search(const Request& request, Found (*read)(const Response&),
-                kafka::Version version = Request::api.versions.to) {
+    void search_offsets(const kafka_client::GroupOffsetsQuery& query) {
         ++pending_;
-        session_.send<Response>(
-            request, version, read,
-            [self = shared_from_this()](const Found& found) { self->add_readers(found); });
+        auto on_fetched = [self = shared_from_this()](const kafka_client::OffsetsByGroup& all) {
+            bool succeeded = true;
+            for (const auto& [group, offsets] : all) {
+                if (offsets.ok()) self->add_reader(group, kafka_client::topics_of(*offsets));
+                else if (!absl::IsPermissionDenied(user_status(offsets.status())))
+                    succeeded = false;
+            }
+            self->on_searched(succeeded);
+        };
+        kafka_client::fetch_group_offsets({session_.sender()}, query, std::move(on_fetched));
+    }
+
+    void search_assignments(kafka::GroupType type, const std::vector<std::string>& groups) {
+        if (groups.empty()) return;
+        ++pending_;
+        auto on_described = [self = shared_from_this()](
+                                const base::Result<kafka_client::GroupDescriptions>& described) {
+            if (described.ok())
+                for (const auto& group : *described)
+                    self->add_reader(group.group_id, GroupProgress{group}.topics());
+            self->on_searched(described.ok());
+        };
+        kafka_client::describe_groups({session_.sender()}, type, groups, std::move(on_described));
     }
 
     void next() {
         if (batches_.empty()) return finish();
-        kafka::OffsetFetchRequest fetch;
-        kafka::DescribeGroupsRequest classic;
-        kafka::ConsumerGroupDescribeRequest consumer;
+        std::vector<std::string> committing, classic, consumer;
         std::vector<std::string> shared;  // these have offsets in all partitions that they assign
         for (const auto& group : batches_.back()) {
-            if (group.group_type == kafka::name(kafka::GroupType::share)) {
-                if (metadata::share_groups_served(session_.image()))
-                    shared.push_back(group.group_id);
-                continue;
-            }
-            auto& requested = fetch.groups.emplace_back();
-            requested.group_id = group.group_id;
-            requested.topics.reset();
-            if (group.group_state == "Empty") continue;
-            if (group.group_type != kafka::name(kafka::GroupType::consumer))
-                classic.groups.push_back(group.group_id);
-            else if (metadata::consumer_groups_served(session_.image()))
-                consumer.group_ids.push_back(group.group_id);
+            const bool is_shared = group.group_type == kafka::name(kafka::GroupType::share);
+            (is_shared ? shared : committing).push_back(group.group_id);
+            if (is_shared || group.group_state == "Empty") continue;
+            const bool is_consumer = group.group_type == kafka::name(kafka::GroupType::consumer);
+            (is_consumer ? consumer : classic).push_back(group.group_id);
         }
         batches_.pop_back();
-        constexpr kafka::Version multi_group_version = 8;
         pending_ = 1;  // until all are sent, because a request may fail at once
-        if (!fetch.groups.empty())
-            search(fetch, topics_with_offsets<kafka::OffsetFetchResponse>, multi_group_version);
-        if (!classic.groups.empty())
-            search(classic, assigned_topics<kafka::DescribeGroupsResponse>);
-        if (!consumer.group_ids.empty())
-            search(consumer, assigned_topics<kafka::ConsumerGroupDescribeResponse>);
-        if (!shared.empty())
-            search(kafka::share_offsets_request(shared),
-                   topics_with_offsets<kafka::DescribeShareGroupOffsetsResponse>);
-        if (--pending_ == 0) next();
+        search_offsets({.groups = committing});
+        search_assignments(kafka::GroupType::classic, classic);
+        if (metadata::consumer_groups_served(session_.image()))
+            search_assignments(kafka::GroupType::consumer, consumer);
+        if (metadata::share_groups_served(session_.image()))
+            search_offsets({.groups = shared, .share = true});
+        on_searched(true);
     }
 
-    void add_readers(const Found& found) {
-        if (found.ok()) {
-            for (const auto& [topic, group] : *found)
-                if (const auto at = readers_.find(topic); at != readers_.end())
-                    at->second.insert(group);
-        } else {
+    void add_reader(const std::string& group, const std::set<std::string>& topics) {
+        for (const std::string& topic : topics)
+            if (const auto at = readers_.find(topic); at != readers_.end())
+                at->second.insert(group);
+    }
+
+    void on_searched(bool succeeded) {
+        if (!succeeded) {
             // Each further batch might wait for the same coordinator.
             complete_ = false;
             batches_.clear();

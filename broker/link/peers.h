@@ -1,6 +1,5 @@
 #pragma once
 #include <chrono>
-#include <functional>
 #include <memory>
 
 #include "base/function.h"
@@ -14,8 +13,7 @@
 
 namespace broker::linking {
 
-/// Sends a call to a broker of the source, or of this cluster.
-using SendCall = std::function<void(base::BrokerId, kafka_client::Call)>;
+using kafka_client::SendCall;
 
 /// The other processes that links call: the source, this cluster's brokers and its controller.
 /// Callbacks run on the caller's shard, and never inline.

@@ -11,6 +11,11 @@
 
 namespace broker {
 
+/// The frame of a call for KafkaClient::send(), in the newest version that the call allows.
+base::Bytes encode_call(const kafka_client::Call&, const std::string& client_id);
+/// Decodes the response to that frame. Its records are views into `frame`.
+base::Status decode_call_response(kafka_client::Call&, base::Bytes& frame);
+
 /// One caller's connections to the brokers of this cluster, on the KafkaClient's shard. Each
 /// carries one call at a time. Calls complete even after this is destroyed.
 class BrokerConnections : public std::enable_shared_from_this<BrokerConnections> {

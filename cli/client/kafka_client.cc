@@ -77,6 +77,11 @@ base::Status check_access(kafka::ErrorCode code, const std::string& what, const 
     return failure(code, std::string(right) + " is required", what);
 }
 
+base::Status check_operation(const base::Status& status, const std::string& what) {
+    const auto [code, message] = kafka_client::kafka_error(status);
+    return code == kafka::ErrorCode::none ? status : failure(code, message, what);
+}
+
 base::Result<std::unique_ptr<Connection>> Connection::open(const Endpoint& to, const Access& access,
                                                            Deadline deadline) {
     ASSIGN_OR_RETURN(auto loop, create_event_loop());
@@ -99,9 +104,25 @@ Socket Connection::into_socket(std::unique_ptr<Connection> from) {
     return {std::move(from->loop_), std::move(stream), from->peer_};
 }
 
-base::Result<kafka::Version> Connection::pick(const kafka::Api& api, kafka::Version newest) const {
-    auto version = connection_->pick(api, {.to = newest});
+base::Result<kafka::Version> Connection::pick(const kafka::Api& api,
+                                              kafka::Versions versions) const {
+    auto version = connection_->pick(api, versions);
     return version.ok() ? version : as_command_error(version.status());
+}
+
+kafka_client::SendCall Connection::sender(Deadline deadline, Watch watch) {
+    return [this, deadline, watch = std::move(watch)](base::BrokerId, kafka_client::Call call) {
+        call.done(complete(call, deadline, watch));
+    };
+}
+
+base::Status Connection::complete(kafka_client::Call& call, Deadline deadline, const Watch& watch) {
+    ASSIGN_OR_RETURN(const kafka::Version version, pick(*call.api, call.options.versions));
+    ASSIGN_OR_RETURN(auto response,
+                     exchange(*call.api, version, call.encode(version, 0).bytes, deadline, watch));
+    const auto body = std::make_shared<base::Bytes>(std::move(response));
+    const auto decoded = call.decode({{body, body->data()}, *body, version});
+    return decoded.ok() ? base::ok() : unreadable(decoded.status());
 }
 
 base::Status Connection::unreadable(const base::Status& cause) const {

@@ -41,6 +41,18 @@ base::Status check_error(const Response& response, const std::string& what) {
     return failure(response.error_code, response.error_message, what);
 }
 
+/// check_error() for the status of an operation of kafka_client/. A failed call stays as it is.
+base::Status check_operation(const base::Status&, const std::string& what);
+
+/// Runs an operation of kafka_client/ on a Connection::sender(), and returns what it passes to its
+/// callback.
+template <class Value, class Operation, class... Arguments>
+Value run_operation(Operation operation, const Arguments&... arguments) {
+    Value out;
+    operation(arguments..., [&out](Value value) { out = std::move(value); });
+    return out;
+}
+
 /// A blocking kafka_client::Connection, whose event loop runs while a call waits.
 class Connection {
   public:
@@ -70,18 +82,21 @@ class Connection {
     template <class Response, class Request>
     base::Result<Response> call_into(base::Bytes& body, const Request& request, Deadline deadline,
                                      kafka::Version newest = no_limit, const Watch& watch = {}) {
-        ASSIGN_OR_RETURN(const kafka::Version version, pick(Request::api, newest));
+        ASSIGN_OR_RETURN(const kafka::Version version, pick(Request::api, {.to = newest}));
         ASSIGN_OR_RETURN(body, exchange(Request::api, version,
                                         kafka::encode(request, version).bytes, deadline, watch));
         auto response = kafka::decode<Response>(body, version);
         if (!response.ok()) return unreadable(response.status());
         return *std::move(response);
     }
+    /// Sends calls to this broker, whichever they name, and completes them inline.
+    kafka_client::SendCall sender(Deadline, Watch = {});
 
   private:
+    base::Status complete(kafka_client::Call&, Deadline, const Watch&);
     Connection(std::unique_ptr<io::CallerShard> loop, Endpoint peer)
         : loop_(std::move(loop)), peer_(std::move(peer)) {}
-    base::Result<kafka::Version> pick(const kafka::Api& api, kafka::Version newest) const;
+    base::Result<kafka::Version> pick(const kafka::Api& api, kafka::Versions) const;
     /// Sends an encoded request, and returns the encoded response. Neither has a header.
     base::Result<base::Bytes> exchange(const kafka::Api&, kafka::Version, base::Bytes request,
                                        Deadline deadline, const Watch&);
@@ -140,6 +155,11 @@ class KafkaClient {
     template <class Response, class Request>
     base::Result<Response> call(const Request& request) {
         return call<Response>(any(), request);
+    }
+
+    /// Like call(), for the operations of kafka_client/.
+    kafka_client::SendCall sender(Connection& to) {
+        return to.sender(deadline_, [this, &to] { return check_in_service(to.peer()); });
     }
 
     /// So that none is used again on which an answer is still to come.

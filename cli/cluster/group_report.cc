@@ -1,24 +1,14 @@
 #include "cli/cluster/group_report.h"
 
 #include <cstdio>
-#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "cli/cluster/partition_leaders.h"
 #include "cli/terminal/prompt.h"
 
 namespace cli {
 namespace {
-
-/// Member ids. Only in a share group has a partition more than one.
-using Readers = std::map<TopicPartition, std::vector<std::string>>;
-
-Readers readers_of(const kafka::GroupDescription& group) {
-    Readers out;
-    for (const auto& member : group.members)
-        for (const auto& partition : member.partitions) out[partition].push_back(member.member_id);
-    return out;
-}
 
 template <class Value>
 Json value_or_null(const std::optional<Value>& value) {
@@ -26,7 +16,7 @@ Json value_or_null(const std::optional<Value>& value) {
 }
 std::string number_or_dash(const std::optional<int64_t>& n) { return n ? std::to_string(*n) : "-"; }
 
-std::optional<int64_t> end_offset_of(const PartitionLag& partition) {
+std::optional<int64_t> end_offset_of(const kafka_client::PartitionLag& partition) {
     return partition.range ? std::optional(partition.range->end) : std::nullopt;
 }
 
@@ -65,7 +55,7 @@ std::string group_headline(const kafka::GroupDescription& group, const GroupLag&
 
 void print_group_partitions(const kafka::GroupDescription& group, const GroupLag& lag) {
     const bool shared = group.type == kafka::GroupType::share;
-    Readers readers = readers_of(group);
+    auto readers = kafka_client::readers_of(group);
     Table table({"TOPIC", "P", shared ? "START" : "COMMITTED", "END", "LAG",
                  shared ? "MEMBERS" : "MEMBER"});
     for (const auto& [partition, row] : lag.partitions) {
@@ -108,7 +98,7 @@ void print_blocked_partitions(const kafka::GroupDescription& group, const GroupL
 void add_lag_fields(Json& to, const GroupLag* lag) {
     to["lag"] = lag == nullptr || lag->end_unknown ? Json() : Json(lag->sum);
     to["min_lag"] = lag == nullptr ? 0 : lag->sum;
-    to["lag_is_exact"] = lag != nullptr && lag->uncounted == 0;
+    to["lag_is_exact"] = lag != nullptr && lag->is_exact();
 }
 
 Json group_json(const kafka::GroupDescription& group, const GroupLag& lag) {
@@ -122,7 +112,7 @@ Json group_json(const kafka::GroupDescription& group, const GroupLag& lag) {
     out["members"] = Json::array();
     for (const auto& member : group.members) out["members"].push_back(group_member_json(member));
     out["partitions"] = Json::array();
-    Readers readers = readers_of(group);
+    auto readers = kafka_client::readers_of(group);
     for (const auto& [partition, row] : lag.partitions) {
         const auto& members = readers[partition];
         const bool owned = !members.empty() && group.type != kafka::GroupType::share;

@@ -1,10 +1,12 @@
 #pragma once
-#include "cli/cluster/lag.h"
 #include "cli/terminal/output.h"
 #include "kafka/group_description.h"
+#include "kafka_client/lag.h"
 
 // The output of `group describe`.
 namespace cli {
+
+using kafka_client::GroupLag;
 
 /// `lag` is null if the group's offsets are unknown.
 void add_lag_fields(Json& to, const GroupLag* lag);

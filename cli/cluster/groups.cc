@@ -4,12 +4,9 @@
 
 #include <algorithm>
 
-#include "kafka/messages/alter_share_group_offsets.h"
 #include "kafka/messages/delete_groups.h"
 #include "kafka/messages/delete_share_group_offsets.h"
-#include "kafka/messages/offset_commit.h"
 #include "kafka/messages/offset_delete.h"
-#include "kafka/messages/offset_fetch.h"
 
 namespace cli {
 namespace {
@@ -22,28 +19,6 @@ base::Result<kafka::ListGroupsResponse> list_groups_of(KafkaClient& client, int3
     return connection->call<kafka::ListGroupsResponse>(kafka::ListGroupsRequest{}, deadline);
 }
 
-template <class Response, class Request>
-base::Result<kafka::GroupDescription> request_description(Connection& coordinator,
-                                                          const Request& request,
-                                                          Deadline deadline) {
-    ASSIGN_OR_RETURN(const auto response, coordinator.call<Response>(request, deadline));
-    if (response.groups.size() != 1)
-        return base::internal("the coordinator's response lacks the group");
-    return kafka::group_description(response.groups.front());
-}
-
-base::Result<kafka::GroupDescription> describe_as(kafka::GroupType type, Connection& coordinator,
-                                                  const std::string& group, Deadline deadline) {
-    if (type == kafka::GroupType::consumer)
-        return request_description<kafka::ConsumerGroupDescribeResponse>(
-            coordinator, kafka::ConsumerGroupDescribeRequest{.group_ids = {group}}, deadline);
-    if (type == kafka::GroupType::share)
-        return request_description<kafka::ShareGroupDescribeResponse>(
-            coordinator, kafka::ShareGroupDescribeRequest{.group_ids = {group}}, deadline);
-    return request_description<kafka::DescribeGroupsResponse>(
-        coordinator, kafka::DescribeGroupsRequest{.groups = {group}}, deadline);
-}
-
 /// Like failure(), for a change to a group; adds what to do about the usual errors.
 base::Status check_group_change(kafka::ErrorCode code, const std::optional<std::string>& message,
                                 const std::string& context) {
@@ -52,6 +27,10 @@ base::Status check_group_change(kafka::ErrorCode code, const std::optional<std::
     base::Status error = failure(code, message, context);
     if (code == non_empty_group || code == group_subscribed_to_topic)
         return base::precondition(base::message(error) + "\nStop its consumers first.");
+    // A group with members rejects a non-member's commit with these errors.
+    if (code == unknown_member_id || code == illegal_generation)
+        return base::precondition(base::message(error) +
+                                  "\nIt has members: stop its consumers first.");
     if (code == group_id_not_found)
         return base::not_found(base::message(error) + "\nTo see all: moldau group list");
     return error;
@@ -79,62 +58,51 @@ base::Result<std::vector<ListedGroup>> list_groups(KafkaClient& client) {
 base::Result<kafka::GroupDescription> describe_group(KafkaClient& client,
                                                      const std::string& group) {
     ASSIGN_OR_RETURN(Connection* const coordinator, client.coordinator(group));
-    for (const kafka::GroupType type :
-         kafka::group_types_to_try(coordinator->serves(kafka::ApiKey::consumer_group_describe),
-                                   coordinator->serves(kafka::ApiKey::share_group_describe))) {
-        ASSIGN_OR_RETURN(auto found, describe_as(type, *coordinator, group, client.deadline()));
-        if (found.error_code == kafka::ErrorCode::group_id_not_found) continue;
-        RETURN_IF_ERROR(check_error(found, "group '" + group + "'"));
-        return found;
-    }
-    return base::not_found("there is no group '" + group + "'\nTo see all: moldau group list");
+    auto found = run_operation<base::Result<kafka::GroupDescription>>(
+        kafka_client::find_group, kafka_client::Coordinator{client.sender(*coordinator)}, group,
+        kafka::group_types_to_try(coordinator->serves(kafka::ApiKey::consumer_group_describe),
+                                  coordinator->serves(kafka::ApiKey::share_group_describe)));
+    if (kafka_client::kafka_error(found.status()).code == kafka::ErrorCode::group_id_not_found)
+        return base::not_found("there is no group '" + group + "'\nTo see all: moldau group list");
+    RETURN_IF_ERROR(check_operation(found.status(), "group '" + group + "'"));
+    return found;
 }
 
-base::Result<TopicOffsets> fetch_commits(KafkaClient& client, const std::string& group) {
-    kafka::OffsetFetchRequest request;
-    request.group_id = group;
-    request.topics.reset();
-    constexpr kafka::Version one_group = 7;  // later versions take a list of groups
-    ASSIGN_OR_RETURN(const auto response, client.call<kafka::OffsetFetchResponse>(
-                                              client.coordinator(group), request, one_group));
-    const std::string context = "can't read the committed offsets of group '" + group + "'";
-    RETURN_IF_ERROR(check_access(response.error_code, context, "DESCRIBE on this GROUP"));
-    TopicOffsets out;
-    for (const auto& topic : response.topics)
-        for (const auto& p : topic.partitions) {
-            RETURN_IF_ERROR(check_error(p.error_code, context));
-            if (p.committed_offset >= 0) out[{topic.name, p.partition_index}] = p.committed_offset;
-        }
-    return out;
+base::Result<kafka_client::GroupOffsets> fetch_group_offsets(KafkaClient& client,
+                                                             const std::string& group,
+                                                             bool shared) {
+    ASSIGN_OR_RETURN(Connection* const coordinator, client.coordinator(group));
+    auto all = run_operation<kafka_client::OffsetsByGroup>(
+        kafka_client::fetch_group_offsets, kafka_client::Coordinator{client.sender(*coordinator)},
+        kafka_client::GroupOffsetsQuery{.groups = {group}, .share = shared});
+    auto& offsets = all.at(group);
+    const auto context = absl::StrCat("can't read the ", shared ? "start" : "committed",
+                                      " offsets of group '", group, "'");
+    const auto [code, message] = kafka_client::kafka_error(offsets.status());
+    if (!message.empty()) return failure(code, message, context);
+    RETURN_IF_ERROR(check_access(code, context, "DESCRIBE on this GROUP"));
+    return std::move(offsets);
 }
 
-base::Status commit_offsets(KafkaClient& client, const std::string& group,
-                            const TopicOffsets& offsets) {
-    kafka::OffsetCommitRequest request;
-    request.group_id = group;
-    for (const auto& [partition, offset] : offsets) {
-        if (request.topics.empty() || request.topics.back().name != partition.first)
-            request.topics.emplace_back().name = partition.first;
-        auto& entry = request.topics.back().partitions.emplace_back();
-        entry.partition_index = partition.second;
-        entry.committed_offset = offset;
+base::Status store_group_offsets(KafkaClient& client, const std::string& group, bool shared,
+                                 const TopicOffsets& offsets) {
+    ASSIGN_OR_RETURN(Connection* const coordinator, client.coordinator(group));
+    if (shared && !coordinator->serves(kafka::ApiKey::alter_share_group_offsets))
+        return share_groups_disabled();
+    const auto stored = run_operation<base::Result<kafka_client::StoredOffsets>>(
+        kafka_client::store_group_offsets, kafka_client::Coordinator{client.sender(*coordinator)},
+        kafka_client::commit_request(group, offsets), shared);
+    const auto context = absl::StrCat("can't reset the ", shared ? "start offsets" : "offset",
+                                      " of group '", group, "'");
+    const kafka::Error error = kafka_client::kafka_error(stored.status());
+    if (error.code == kafka::ErrorCode::unsupported_version) return share_groups_disabled();
+    RETURN_IF_ERROR(check_group_change(error.code, error.message, context));
+    RETURN_IF_ERROR(stored.status());
+    for (const auto& [partition, status] : *stored) {
+        const auto [code, message] = kafka_client::kafka_error(status);
+        RETURN_IF_ERROR(
+            check_group_change(code, message, context + " in " + partition_text(partition)));
     }
-    constexpr kafka::Version by_name = 9;  // later versions use topic ids
-    ASSIGN_OR_RETURN(const auto response, client.call<kafka::OffsetCommitResponse>(
-                                              client.coordinator(group), request, by_name));
-    for (const auto& topic : response.topics)
-        for (const auto& p : topic.partitions) {
-            if (p.error_code == kafka::ErrorCode::none) continue;
-            base::Status error = failure(p.error_code, std::nullopt,
-                                         "can't reset the offset of group '" + group + "' in " +
-                                             partition_text({topic.name, p.partition_index}));
-            // A group with members rejects a non-member's commit with these errors.
-            if (p.error_code == kafka::ErrorCode::unknown_member_id ||
-                p.error_code == kafka::ErrorCode::illegal_generation)
-                return base::precondition(base::message(error) +
-                                          "\nIt has members: stop its consumers first.");
-            return error;
-        }
     return base::ok();
 }
 
@@ -164,43 +132,6 @@ base::Status delete_commits(KafkaClient& client, const std::string& group, const
     for (const auto& result : response.topics)
         for (const auto& p : result.partitions)
             RETURN_IF_ERROR(check_group_change(p.error_code, std::nullopt, context));
-    return base::ok();
-}
-
-base::Result<kafka::ShareOffsets> fetch_share_offsets(KafkaClient& client,
-                                                      const std::string& group) {
-    ASSIGN_OR_RETURN(const auto response,
-                     client.call<kafka::DescribeShareGroupOffsetsResponse>(
-                         client.coordinator(group), kafka::share_offsets_request({group})));
-    if (response.groups.size() != 1)
-        return base::internal("the coordinator's response lacks the group");
-    RETURN_IF_ERROR(check_error(response.groups.front(),
-                                "can't read the start offsets of group '" + group + "'"));
-    return kafka::share_offsets(response.groups.front());
-}
-
-base::Status alter_share_offsets(KafkaClient& client, const std::string& group,
-                                 const TopicOffsets& offsets) {
-    kafka::AlterShareGroupOffsetsRequest request;
-    request.group_id = group;
-    for (const auto& [partition, offset] : offsets) {
-        if (request.topics.empty() || request.topics.back().topic_name != partition.first)
-            request.topics.emplace_back().topic_name = partition.first;
-        request.topics.back().partitions.push_back({partition.second, offset});
-    }
-    ASSIGN_OR_RETURN(Connection* const coordinator, client.coordinator(group));
-    if (!coordinator->serves(request.api.key)) return share_groups_disabled();
-    ASSIGN_OR_RETURN(const auto response,
-                     client.call<kafka::AlterShareGroupOffsetsResponse>(coordinator, request));
-    if (response.error_code == kafka::ErrorCode::unsupported_version)
-        return share_groups_disabled();
-    const std::string context = "can't reset the start offsets of group '" + group + "'";
-    RETURN_IF_ERROR(check_group_change(response.error_code, response.error_message, context));
-    for (const auto& topic : response.responses)
-        for (const auto& p : topic.partitions)
-            RETURN_IF_ERROR(check_group_change(
-                p.error_code, p.error_message,
-                context + " in " + partition_text({topic.topic_name, p.partition_index})));
     return base::ok();
 }
 

@@ -6,6 +6,7 @@
 #include "cli/cluster/offsets.h"
 #include "kafka/group_description.h"
 #include "kafka/messages/list_groups.h"
+#include "kafka_client/groups.h"
 
 // Requests to group coordinators. Each function makes one attempt, for KafkaClient::retry.
 namespace cli {
@@ -19,20 +20,18 @@ base::Result<kafka::GroupDescription> describe_group(KafkaClient& client, const 
 /// kFailedPrecondition: it has members. kNotFound: there is no such group.
 base::Status delete_group(KafkaClient& client, const std::string& group);
 
-// Classic and consumer groups.
-base::Result<TopicOffsets> fetch_commits(KafkaClient& client, const std::string& group);
+/// The committed offsets, or the start offsets if the group is `shared`.
+base::Result<kafka_client::GroupOffsets> fetch_group_offsets(KafkaClient& client,
+                                                             const std::string& group, bool shared);
 /// Creates the group if it doesn't exist. kFailedPrecondition: it has members.
-base::Status commit_offsets(KafkaClient& client, const std::string& group,
-                            const TopicOffsets& offsets);
+base::Status store_group_offsets(KafkaClient& client, const std::string& group, bool shared,
+                                 const TopicOffsets& offsets);
+
+// Classic and consumer groups.
 /// kFailedPrecondition: a member subscribes to the topic.
 base::Status delete_commits(KafkaClient& client, const std::string& group, const Topic& topic);
 
 // Share groups.
-base::Result<kafka::ShareOffsets> fetch_share_offsets(KafkaClient& client,
-                                                      const std::string& group);
-/// Creates the group if it doesn't exist. kFailedPrecondition: it has members.
-base::Status alter_share_offsets(KafkaClient& client, const std::string& group,
-                                 const TopicOffsets& offsets);
 /// kFailedPrecondition: it has members.
 base::Status delete_share_offsets(KafkaClient& client, const std::string& group,
                                   const std::string& topic);

@@ -3,85 +3,38 @@
 #include <algorithm>
 
 #include "cli/terminal/output.h"
-#include "kafka/messages/list_offsets.h"
+#include "kafka_client/offsets.h"
 
 namespace cli {
 namespace {
 
-/// The ListOffsets requests of one query to one leader.
-class LeaderOffsets {
-  public:
-    LeaderOffsets(Connection& leader, const std::vector<TopicPartition>& partitions,
-                  Deadline deadline)
-        : leader_(leader), partitions_(partitions), deadline_(deadline) {}
-
-    base::Status add_to(OffsetListing& listing, const OffsetQuery& query);
-
-  private:
-    /// A partition that fails is missing from the result, and is added to errors_.
-    base::Result<TopicOffsets> list(int64_t timestamp, bool read_committed);
-
-    Connection& leader_;
-    const std::vector<TopicPartition>& partitions_;  // sorted
-    Deadline deadline_;
-    PartitionErrors errors_;
-};
-
-base::Result<TopicOffsets> LeaderOffsets::list(int64_t timestamp, bool read_committed) {
-    kafka::ListOffsetsRequest request;
-    request.replica_id = -1;  // a consumer
-    request.isolation_level = read_committed ? 1 : 0;
-    for (const auto& [topic, index] : partitions_) {
-        if (request.topics.empty() || request.topics.back().name != topic)
-            request.topics.push_back({topic, {}});
-        request.topics.back().partitions.push_back(
-            {.partition_index = index, .timestamp = timestamp});
-    }
-    ASSIGN_OR_RETURN(const auto response,
-                     leader_.call<kafka::ListOffsetsResponse>(request, deadline_));
-    TopicOffsets out;
-    for (const auto& topic : response.topics)
-        for (const auto& p : topic.partitions) {
-            const TopicPartition partition{topic.name, p.partition_index};
-            if (p.error_code == kafka::ErrorCode::none) out[partition] = p.offset;
-            else errors_[partition] = kafka::name(p.error_code);
-        }
-    for (const TopicPartition& partition : partitions_)
-        if (!out.contains(partition)) errors_.emplace(partition, "missing from the response");
+ResolvedOffsets resolve_positions(const kafka_client::Bounds& bounds, const OffsetQuery& query) {
+    ResolvedOffsets out{.range = {bounds.start, query.read_committed ? bounds.stable : bounds.end},
+                        .high_watermark = bounds.end,
+                        .local_start = std::max(bounds.start, bounds.local_start)};
+    auto at_time = bounds.at_times.begin();
+    for (const Position position : query.positions)
+        out.offsets.push_back(offset_in(out.range, position,
+                                        position.kind == Position::Kind::time ? *at_time++ : -1));
     return out;
 }
 
-base::Status LeaderOffsets::add_to(OffsetListing& listing, const OffsetQuery& query) {
-    // https://kafka.apache.org/protocol#The_Messages_ListOffsets
-    constexpr int64_t latest = -1, earliest = -2, earliest_local = -4;
-    ASSIGN_OR_RETURN(const TopicOffsets starts, list(earliest, false));
-    TopicOffsets local_starts = starts;
-    if (query.with_local_start) {
-        ASSIGN_OR_RETURN(local_starts, list(earliest_local, false));
-    }
-    ASSIGN_OR_RETURN(const TopicOffsets high_watermarks, list(latest, false));
-    TopicOffsets ends = high_watermarks;
-    if (query.read_committed) {
-        ASSIGN_OR_RETURN(ends, list(latest, true));
-    }
-    // List these after the ends: a time that matches no record must not skip records appended
-    // meanwhile.
-    std::vector<TopicOffsets> for_time(query.positions.size());
-    for (size_t i = 0; i < query.positions.size(); ++i) {
-        if (query.positions[i].kind != Position::Kind::time) continue;
-        ASSIGN_OR_RETURN(for_time[i], list(query.positions[i].value, query.read_committed));
-    }
-    for (const TopicPartition& partition : partitions_) {
-        if (const auto error = errors_.find(partition); error != errors_.end()) {
-            listing.errors.insert(*error);
-            continue;
-        }
-        ResolvedOffsets& out = listing.resolved[partition];
-        out.range = {starts.at(partition), ends.at(partition)};
-        out.local_start = std::max(out.range.start, local_starts.at(partition));
-        out.high_watermark = high_watermarks.at(partition);
-        for (size_t i = 0; i < query.positions.size(); ++i)
-            out.offsets.push_back(offset_in(out.range, query.positions[i], for_time[i][partition]));
+/// Fails if a call does, and then resolves no partition.
+base::Status list_from_leader(const kafka_client::SendCall& leader,
+                              const std::vector<TopicPartition>& partitions,
+                              const OffsetQuery& query, OffsetListing& to) {
+    kafka_client::BoundsQuery wanted{.local_start = query.with_local_start,
+                                     .stable = query.read_committed};
+    for (const Position position : query.positions)
+        if (position.kind == Position::Kind::time) wanted.times.push_back(position.value);
+    kafka_client::PartitionLeaders led;
+    for (const TopicPartition& partition : partitions) led[partition] = {kafka_client::any_broker};
+    for (const auto& [partition, bounds] : run_operation<kafka_client::BoundsByPartition>(
+             kafka_client::find_bounds, leader, led, wanted)) {
+        if (bounds.error.ok()) to.resolved[partition] = resolve_positions(bounds, query);
+        else if (kafka_client::kafka_error(bounds.error).code == kafka::ErrorCode::none)
+            return bounds.error;
+        else to.errors[partition] = base::message(bounds.error);
     }
     return base::ok();
 }
@@ -109,7 +62,7 @@ base::Result<OffsetListing> list_offsets_once(KafkaClient& client, const OffsetQ
                                 const std::vector<TopicPartition>& led) -> base::Status {
         const Deadline request_deadline = client.deadline_within(query.leader_timeout);
         ASSIGN_OR_RETURN(Connection * leader, client.broker(id, request_deadline));
-        return LeaderOffsets(*leader, led, request_deadline).add_to(out, query);
+        return list_from_leader(leader->sender(request_deadline), led, query, out);
     };
     ASSIGN_OR_RETURN(PartitionErrors errors, for_each_leader(client, query.partitions, request_to));
     out.errors.merge(errors);

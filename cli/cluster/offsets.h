@@ -16,7 +16,7 @@ namespace cli {
 
 using Topic = kafka::MetadataResponse::MetadataResponseTopic;
 using PartitionOffsets = std::map<base::PartitionIndex, base::Offset>;
-using TopicOffsets = std::map<TopicPartition, base::Offset>;
+using kafka_client::TopicOffsets;
 
 struct OffsetQuery {
     std::set<TopicPartition> partitions;

@@ -12,25 +12,17 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "cli/client/kafka_client.h"
+#include "kafka_client/partitions.h"
 
 // For requests to the leaders of many partitions, where one failure must not hide the other
 // results.
 namespace cli {
 
-using TopicPartition = std::pair<std::string, base::PartitionIndex>;
+using kafka_client::TopicPartition;
+using kafka_client::topics_of;
+
 /// "orders-3"
 std::string partition_text(const TopicPartition&);
-
-/// The topics in a set of partitions, or in a map's keys.
-template <class Partitions>
-std::set<std::string> topics_of(const Partitions& partitions) {
-    std::set<std::string> out;
-    for (const auto& entry : partitions) {
-        if constexpr (requires { typename Partitions::mapped_type; }) out.insert(entry.first.first);
-        else out.insert(entry.first);
-    }
-    return out;
-}
 
 /// Partitions without a result, each with a one-line reason such as the two below.
 using PartitionErrors = std::map<TopicPartition, std::string>;

@@ -5,6 +5,7 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "base/time.h"
+#include "kafka_client/partitions.h"
 
 namespace cli {
 
@@ -28,11 +29,7 @@ inline constexpr const char* position_help =
     "beginning, end, an offset, -10 (before the end), -1h, 2026-03-01T14:30 (UTC), or @ and Unix "
     "seconds or milliseconds";
 
-/// The offsets that a consumer can read in a partition: from `start` up to, not including, `end`.
-struct OffsetRange {
-    base::Offset start = 0;
-    base::Offset end = 0;
-};
+using kafka_client::OffsetRange;
 
 /// The offset of `position`, limited to `range`. For a time, `offset_for_time` is the result of
 /// ListOffsets: negative if no record is that recent.

@@ -23,16 +23,13 @@ namespace {
 
 /// The commits of a group, or the start offsets of a share group.
 base::Result<TopicOffsets> positions_of(KafkaClient& client, const ListedGroup& group) {
-    if (group.group_type != "share") return fetch_commits(client, group.group_id);
-    ASSIGN_OR_RETURN(const auto offsets, fetch_share_offsets(client, group.group_id));
-    TopicOffsets out;
-    for (const auto& [partition, offset] : offsets) {
+    const bool shared = group.group_type == kafka::name(kafka::GroupType::share);
+    ASSIGN_OR_RETURN(const auto offsets, fetch_group_offsets(client, group.group_id, shared));
+    for (const auto& [partition, offset] : offsets)
         RETURN_IF_ERROR(check_error(offset.error_code, "can't read the start offset of group '" +
                                                            group.group_id + "' in " +
                                                            partition_text(partition)));
-        if (offset.start) out[partition] = *offset.start;
-    }
-    return out;
+    return kafka_client::committed_offsets(offsets);
 }
 
 constexpr std::chrono::milliseconds recheck_pause{200};

@@ -1,6 +1,7 @@
 #include "cli/records/filter.h"
 
 #include <algorithm>
+#include "kafka_client/search.h"
 
 namespace cli {
 namespace {
@@ -13,17 +14,6 @@ base::Result<base::Regex> compile_pattern(const std::string& text, base::RegexOp
     if (pattern.ok()) return pattern;
     return base::invalid("'" + text + "' is not a regular expression: " +
                          base::message(pattern.status()) + "\n" + advice);
-}
-
-bool occurs_in(const std::optional<std::string_view>& text, const base::Regex& pattern) {
-    return text && pattern.found_in(*text);
-}
-
-bool occurs_in_record(const RecordView& record, const base::Regex& pattern) {
-    return occurs_in(record.key, pattern) || occurs_in(record.value, pattern) ||
-           std::ranges::any_of(record.headers, [&](const RecordView::Header& header) {
-               return occurs_in(header.name, pattern) || occurs_in(header.value, pattern);
-           });
 }
 
 bool has_header(const RecordView& record, std::string_view condition) {
@@ -62,8 +52,8 @@ bool RecordFilter::matches(const RecordView& record) const {
            (!options_.before || record.timestamp < *options_.before) &&
            (!options_.key || record.key == std::string_view(*options_.key)) &&
            std::ranges::all_of(options_.headers, is_present) &&
-           (!value_ || occurs_in(record.value, *value_)) &&
-           (!grep_ || occurs_in_record(record, *grep_));
+           (!value_ || record_contains(record, *value_, kafka_client::RecordPart::value)) &&
+           (!grep_ || record_contains(record, *grep_, kafka_client::RecordPart::any));
 }
 
 base::Result<std::vector<Topic>> matching_topics(std::vector<Topic> topics,

@@ -146,7 +146,9 @@ class HeartbeatMember final : public Member {
         for (const int32_t index : assigned_)
             if (!positions_.contains(index)) added.push_back(index);
         for (const int32_t index : added) record(Op::fetch_committed, Phase::invoke, index, -1);
-        ASSIGN_OR_RETURN(auto commits, cli::fetch_commits(client, group_));
+        ASSIGN_OR_RETURN(const auto fetched,
+                         cli::fetch_group_offsets(client, group_, /*shared=*/false));
+        auto commits = kafka_client::committed_offsets(fetched);
         for (const int32_t index : added) {
             const auto found = commits.find({topic_, index});
             const int64_t committed = found == commits.end() ? -1 : found->second;

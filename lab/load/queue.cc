@@ -119,12 +119,13 @@ class QueueMember {
 
 /// Returns kAborted unless the delivery of every record is complete.
 base::Status check_queue_is_empty(const Shared& shared, cli::KafkaClient& client) {
-    ASSIGN_OR_RETURN(const auto offsets,
-                     cli::fetch_share_offsets(client, shared.options.group("queue")));
+    ASSIGN_OR_RETURN(
+        const auto offsets,
+        cli::fetch_group_offsets(client, shared.options.group("queue"), /*shared=*/true));
     for (const Partition& p : shared.partitions) {
         if (p.topic != shared.options.topics.front()) continue;
         const auto found = offsets.find({p.topic, p.number});
-        if (found == offsets.end() || found->second.lag != 0)
+        if (found == offsets.end() || found->second.share_lag != 0)
             return absl::AbortedError("the share group has records left in partition " +
                                       std::to_string(p.number));
     }

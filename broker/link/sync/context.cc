@@ -56,11 +56,6 @@ const metadata::Link& SyncContext::link() {
     return *link_;
 }
 
-SendCall SyncContext::to_source() {
-    return
-        [this](base::BrokerId to, kafka_client::Call call) { source_->send(to, std::move(call)); };
-}
-
 SendCall SyncContext::to_home() {
     return [this](base::BrokerId to, kafka_client::Call call) {
         call.done = guarded(std::move(call.done));

@@ -37,7 +37,7 @@ class SyncContext {
     SyncReport& report() { return report_; }
 
     kafka_client::Client& source() { return *source_; }
-    SendCall to_source();
+    SendCall to_source() { return source_->sender(); }
     /// The calls have a node's rights, and the link's name in the audit log.
     SendCall to_home();
     /// The context for a handler's helper that acts with a node's rights.

@@ -47,9 +47,4 @@ void describe_missing_states(const SendCall&, const GroupsByCoordinator&, Listed
 void fetch_positions(const SendCall&, const GroupsByCoordinator&, bool require_stable,
                      FetchedPositions& to, Continuation done);
 
-/// Commits the positions, or makes them a share group's start offsets. `done` gets the first error,
-/// or an empty text.
-void store_positions(const SendCall&, GroupRoute, kafka::OffsetCommitRequest,
-                     base::Function<void(const std::string& error)> done);
-
 }  // namespace broker::linking

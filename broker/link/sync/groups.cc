@@ -8,6 +8,7 @@
 #include "broker/link/sync/group_calls.h"
 #include "broker/requests/resolve.h"
 #include "kafka/messages/find_coordinator.h"
+#include "kafka_client/groups.h"
 #include "link/group_probe.h"
 #include "link/sync_topics.h"
 #include "metadata/internal_topics.h"
@@ -264,16 +265,21 @@ void GroupSync::commit(const RoundPtr& round, kafka::OffsetCommitRequest request
                        Continuation done) {
     remove_cut_over_topics(context_.image(), request);
     if (request.topics.empty()) return context_.shard().post(context_.guarded(std::move(done)));
-    auto on_stored = [this, round, request,
-                      done = std::move(done)](const std::string& error) mutable {
-        if (error.empty()) positions_.on_committed(request, context_.shard().now());
+    auto on_stored = [this, round, request, done = std::move(done)](
+                         const base::Result<kafka_client::StoredOffsets>& stored) mutable {
+        base::Status error = stored.status();
+        if (stored.ok())
+            for (const auto& [partition, status] : *stored) error.Update(status);
+        if (error.ok()) positions_.on_committed(request, context_.shard().now());
         else
-            round->outcome.errors.add("positions can't be committed here (" + error + ")",
-                                      request.group_id);
+            round->outcome.errors.add(
+                "positions can't be committed here (" + base::message(error) + ")",
+                request.group_id);
         done();
     };
     const GroupRoute route = round->home_route(context_.image(), request.group_id);
-    store_positions(context_.to_home(), route, std::move(request), std::move(on_stored));
+    kafka_client::store_group_offsets({context_.to_home(), route.coordinator}, std::move(request),
+                                      route.share, std::move(on_stored));
 }
 
 void GroupSync::finish(Round& round) {

@@ -19,13 +19,13 @@ struct ControllerStatus {
             print_json({{"leader", quorum.leader_id},
                         {"epoch", quorum.leader_epoch},
                         {"high_watermark", quorum.high_watermark},
-                        {"members", json_of(rows)}});
+                        {"members", cli::json_of(rows)}});
             return base::ok();
         }
         std::printf("leader %s  epoch %d  committed up to %lld\n",
                     quorum.leader_id < 0 ? "-" : std::to_string(quorum.leader_id).c_str(),
                     quorum.leader_epoch, static_cast<long long>(quorum.high_watermark));
-        table_of(rows).print();
+        cli::table_of(rows).print();
         return base::ok();
     }
 };

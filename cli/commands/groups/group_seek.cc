@@ -23,7 +23,6 @@ struct GroupSeek {
   private:
     /// Returns whether the group exists. Fails if it has members, unless this is a dry run.
     base::Result<bool> check_group(KafkaClient& client);
-    base::Result<TopicOffsets> fetch_offsets(KafkaClient& client) const;
     base::Result<std::vector<Topic>> selected_topics(KafkaClient& client,
                                                      const TopicOffsets& commits) const;
     void print(const OffsetListing& listing, const TopicOffsets& commits) const;
@@ -50,7 +49,9 @@ base::Status GroupSeek::run() {
     ASSIGN_OR_RETURN(const bool exists, check_group(client));
     TopicOffsets commits;
     if (exists) {
-        ASSIGN_OR_RETURN(commits, client.retry([&] { return fetch_offsets(client); }));
+        ASSIGN_OR_RETURN(const auto offsets,
+                         client.retry([&] { return fetch_group_offsets(client, group, shared); }));
+        commits = kafka_client::committed_offsets(offsets);
     }
     ASSIGN_OR_RETURN(const auto found, selected_topics(client, commits));
     ASSIGN_OR_RETURN(const OffsetListing listing, change.resolve(client, found, position));
@@ -61,8 +62,8 @@ base::Status GroupSeek::run() {
             ASSIGN_OR_RETURN(client, KafkaClient::connect(common));  // with a new deadline
         }
         const TopicOffsets offsets = first_offsets(listing);
-        const auto store = shared ? alter_share_offsets : commit_offsets;
-        RETURN_IF_ERROR(client.retry([&] { return store(client, group, offsets); }));
+        RETURN_IF_ERROR(
+            client.retry([&] { return store_group_offsets(client, group, shared, offsets); }));
     }
     print(listing, commits);
     report_limits(listing, position);
@@ -88,15 +89,6 @@ base::Result<bool> GroupSeek::check_group(KafkaClient& client) {
         return base::precondition("can't reset offsets: " + reason + "\nStop its consumers first.");
     print_warning(reason + "; stop its consumers before the reset");
     return true;
-}
-
-base::Result<TopicOffsets> GroupSeek::fetch_offsets(KafkaClient& client) const {
-    if (!shared) return fetch_commits(client, group);
-    ASSIGN_OR_RETURN(const auto offsets, fetch_share_offsets(client, group));
-    TopicOffsets out;
-    for (const auto& [partition, offset] : offsets)
-        if (offset.start) out[partition] = *offset.start;
-    return out;
 }
 
 base::Result<std::vector<Topic>> GroupSeek::selected_topics(KafkaClient& client,

@@ -3,74 +3,49 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
-#include <variant>
 
 #include "cli/cluster/group_report.h"
 #include "cli/cluster/groups.h"
-#include "cli/cluster/lag.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
+#include "kafka_client/lag.h"
 #include "metadata/internal_topics.h"
 
 namespace cli {
 namespace {
 
-/// Committed offsets, or the start offsets of a share group.
-using GroupOffsets = std::variant<TopicOffsets, kafka::ShareOffsets>;
-
-base::Result<GroupOffsets> fetch_group_offsets(KafkaClient& client, const std::string& group,
-                                               bool shared) {
-    if (shared) {
-        ASSIGN_OR_RETURN(auto offsets, fetch_share_offsets(client, group));
-        return GroupOffsets(std::move(offsets));
-    }
-    ASSIGN_OR_RETURN(auto commits, fetch_commits(client, group));
-    return GroupOffsets(std::move(commits));
-}
-
-/// The topics that count for a group's lag: those with offsets, and those assigned to a member.
-std::set<std::string> topics_read(const kafka::GroupDescription& group,
-                                  const GroupOffsets& offsets) {
-    auto out =
-        std::visit([](const auto& by_partition) { return topics_of(by_partition); }, offsets);
-    for (const auto& member : group.members) out.merge(topics_of(member.partitions));
-    return out;
-}
-
-struct GroupProgress {
-    GroupOffsets offsets;
-    std::set<std::string> topics;
-};
+using kafka_client::GroupProgress;
+using kafka_client::OffsetRanges;
 
 base::Result<GroupProgress> fetch_progress(KafkaClient& client, const ListedGroup& listed) {
-    kafka::GroupDescription group;
+    GroupProgress group;
+    if (listed.group_type == kafka::name(kafka::GroupType::share))
+        group.description.type = kafka::GroupType::share;
     // Of Kafka's Streams groups, only the offsets can be read.
     if (listed.group_state != "Empty" && listed.group_type != "streams") {
-        ASSIGN_OR_RETURN(group, describe_group(client, listed.group_id));
+        ASSIGN_OR_RETURN(group.description, describe_group(client, listed.group_id));
     }
-    const bool shared = listed.group_type == kafka::name(kafka::GroupType::share);
-    ASSIGN_OR_RETURN(const auto offsets, fetch_group_offsets(client, listed.group_id, shared));
-    return GroupProgress{offsets, topics_read(group, offsets)};
-}
-
-GroupLag lag_of_group(const GroupOffsets& offsets, const std::set<std::string>& topics,
-                      const OffsetListing& ends) {
-    if (const auto* commits = std::get_if<TopicOffsets>(&offsets))
-        return group_lag(*commits, topics, ends);
-    return share_group_lag(std::get<kafka::ShareOffsets>(offsets), topics, ends);
+    ASSIGN_OR_RETURN(group.offsets,
+                     fetch_group_offsets(client, listed.group_id, group.is_shared()));
+    return group;
 }
 
 /// Of all partitions of these topics, except deleted ones. Call it after fetching the offsets, so
 /// that no commit is newer than the end.
-base::Result<OffsetListing> list_ends(KafkaClient& client, const std::set<std::string>& names) {
+base::Result<OffsetRanges> list_ends(KafkaClient& client, const std::set<std::string>& names) {
     ASSIGN_OR_RETURN(const auto topics, existing_topics(client, names));
     OffsetQuery query;
     ASSIGN_OR_RETURN(query.partitions, select_partitions(topics));
-    ASSIGN_OR_RETURN(OffsetListing listing, list_available_offsets(client, std::move(query)));
+    ASSIGN_OR_RETURN(const auto listing, list_available_offsets(client, std::move(query)));
     if (!listing.errors.empty())
         print_warning("the lag is unknown for " + errors_text(listing.errors));
-    return listing;
+    OffsetRanges out;
+    for (const auto& [partition, found] : listing.resolved) out[partition] = found.range;
+    for (const auto& [partition, reason] : listing.errors)
+        out[partition] =
+            reason == was_deleted ? base::not_found(reason) : base::unavailable(reason);
+    return out;
 }
 
 std::string text_or_dash(const std::string& text) { return text.empty() ? "-" : text; }
@@ -115,15 +90,14 @@ struct GroupList {
         warn_of_unlisted_groups(client);
         const auto all = fetch_all_progress(client, groups);
         std::set<std::string> topics;
-        for (const auto& [group, progress] : all)
-            topics.insert(progress.topics.begin(), progress.topics.end());
-        ASSIGN_OR_RETURN(const OffsetListing ends, list_ends(client, topics));
+        for (const auto& [group, progress] : all) topics.merge(progress.topics());
+        ASSIGN_OR_RETURN(const OffsetRanges ends, list_ends(client, topics));
         Table table({"GROUP", "STATE", "PROTOCOL", "LAG", "TYPE"});
         auto json = Json::array();
         for (const auto& group : groups) {
             std::optional<GroupLag> lag;
             if (const auto found = all.find(group.group_id); found != all.end())
-                lag = lag_of_group(found->second.offsets, found->second.topics, ends);
+                lag = kafka_client::group_lag(found->second, ends);
             table.add({group.group_id, text_or_dash(group.group_state),
                        text_or_dash(group.protocol_type), lag ? lag->text() : "unknown",
                        text_or_dash(group.group_type)});
@@ -160,9 +134,9 @@ struct GroupDescribe {
         const bool shared = group.type == kafka::GroupType::share;
         ASSIGN_OR_RETURN(const auto offsets,
                          client.retry([&] { return fetch_group_offsets(client, name, shared); }));
-        const std::set<std::string> topics = topics_read(group, offsets);
-        ASSIGN_OR_RETURN(const OffsetListing ends, list_ends(client, topics));
-        const GroupLag lag = lag_of_group(offsets, topics, ends);
+        const GroupProgress progress{group, offsets};
+        ASSIGN_OR_RETURN(const OffsetRanges ends, list_ends(client, progress.topics()));
+        const GroupLag lag = kafka_client::group_lag(progress, ends);
         if (common.format == Format::json) all.push_back(group_json(group, lag));
         else print_group(group, lag);
         return base::ok();

@@ -1,22 +1,24 @@
-#include "cli/cluster/lag.h"
+#include "kafka_client/lag.h"
 
 #include <gtest/gtest.h>
 
-namespace cli {
+namespace kafka_client {
 namespace {
 
 /// t-0 has 10 records, t-1 has 5, t-2 has none; the group doesn't read u.
-OffsetListing lag_listing() {
-    OffsetListing out;
-    out.resolved[{"t", 0}].range = {0, 10};
-    out.resolved[{"t", 1}].range = {0, 5};
-    out.resolved[{"t", 2}].range = {7, 7};
-    out.errors[{"u", 0}] = without_leader;
+OffsetRanges lag_listing() {
+    OffsetRanges out;
+    out[{"t", 0}] = OffsetRange{0, 10};
+    out[{"t", 1}] = OffsetRange{0, 5};
+    out[{"t", 2}] = OffsetRange{7, 7};
+    out[{"u", 0}] = base::unavailable("no leader");
     return out;
 }
 
-GroupLag lag_with(const TopicOffsets& commits, const OffsetListing& listing = lag_listing()) {
-    return group_lag(commits, topics_of(commits), listing);
+GroupLag lag_with(const TopicOffsets& commits, const OffsetRanges& listing = lag_listing()) {
+    GroupProgress group;
+    for (const auto& [partition, offset] : commits) group.offsets[partition].committed = offset;
+    return group_lag(group, listing);
 }
 
 TEST(GroupLag, IsExactIfAllPartitionsWithRecordsHaveCommits) {
@@ -26,23 +28,24 @@ TEST(GroupLag, IsExactIfAllPartitionsWithRecordsHaveCommits) {
 }
 
 TEST(GroupLag, OfAShareGroupIsExactOnlyIfItsCoordinatorKnowsEachPartition) {
-    kafka::ShareOffsets offsets{{{"t", 0}, {.start = 4, .lag = 2}},
-                                {{"t", 1}, {.start = 5, .lag = 0}}};
-    const auto text = [&] { return share_group_lag(offsets, {"t"}, lag_listing()).text(); };
+    GroupOffsets offsets{{{"t", 0}, {.committed = 4, .share_lag = 2}},
+                         {{"t", 1}, {.committed = 5, .share_lag = 0}}};
+    const auto text = [&] {
+        return group_lag({{.type = kafka::GroupType::share}, offsets}, lag_listing()).text();
+    };
     EXPECT_EQ(text(), "2");
-    offsets[{"t", 1}].lag.reset();
+    offsets[{"t", 1}].share_lag.reset();
     EXPECT_EQ(text(), "at least 2");
     offsets[{"t", 1}] = {};
     EXPECT_EQ(text(), "at least 2");
-    offsets[{"t", 1}] = {.start = 5, .lag = 0};
+    offsets[{"t", 1}] = {.committed = 5, .share_lag = 0};
     offsets[{"t", 2}].error_code = kafka::ErrorCode::coordinator_not_available;
     EXPECT_EQ(text(), "at least 2");
 }
 
 TEST(GroupLag, IsALowerBoundIfAPartitionHasNoLeader) {
-    OffsetListing listing = lag_listing();
-    listing.resolved.erase({"t", 1});
-    listing.errors[{"t", 1}] = without_leader;
+    OffsetRanges listing = lag_listing();
+    listing[{"t", 1}] = base::unavailable("no leader");
     const GroupLag lag = lag_with({{{"t", 0}, 4}, {{"t", 1}, 5}}, listing);
     EXPECT_EQ(lag.text(), "at least 6");
     EXPECT_TRUE(lag.end_unknown);
@@ -62,4 +65,4 @@ TEST(GroupLag, IsNotReducedByACommitBeyondTheEnd) {
 TEST(GroupLag, IsNoNumberWithoutPartitions) { EXPECT_EQ(lag_with({}).text(), "-"); }
 
 }  // namespace
-}  // namespace cli
+}  // namespace kafka_client

@@ -1,0 +1,82 @@
+"""The console and the commands report the same offsets, lag, search results and controllers."""
+
+import json
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from tests.harness.local import Cluster
+from tests.support.link import commit
+from tests.support.web import get_json
+
+
+@pytest.fixture(scope="module")
+def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    """Partition 0 of two topics has four records. Partition 1 has one, which was deleted in `trimmed`."""
+    cluster = Cluster(tmp_path_factory.mktemp("agreement") / "cluster")
+    cluster.start("--set=offsets.topic.num.partitions=1", "--set=share.coordinator.state.topic.num.partitions=1")
+    records = [{"key": "Müller", "value": "a"}, {"value": "to\nMÜLLER"}, {"key": "b", "value": None},
+               {"value": "c.", "headers": [{"name": "by", "value": "müller"}]}]
+    for topic in ("orders", "trimmed"):
+        cluster("topic", "create", topic, "-p", 2)
+        cluster.produce(topic, [json.dumps(record) for record in records], "-p", 0, "--input", "json")
+        cluster.produce(topic, ["other"], "-p", 1)
+    cluster("topic", "trim", "trimmed", "-p", 1, "--to", "end", "--yes")
+    cluster("topic", "create", "single", "-p", 1)
+    yield cluster
+    cluster.close()
+
+
+def columns(rows: list[dict[str, Any]], *names: str) -> list[list[Any]]:
+    return [[row[name] for name in names] for row in rows]
+
+
+def agreed_lag(cluster: Cluster, group: str) -> tuple[int, bool]:
+    """Returns the sum that both report, and whether it is exact."""
+    [printed] = cluster("group", "describe", group, "-o", "json").json
+    shown = get_json(cluster, f"/console/api/group?group={group}")
+    names = ("topic", "partition", "committed", "end")
+    assert columns(shown["partitions"], *names) == columns(printed["partitions"], *names)
+    assert (shown["lag"], shown["known_lag"]) == (printed["lag"], printed["min_lag"])
+    assert (shown["unknown_partitions"] + shown["uncommitted_partitions"] == 0) == printed["lag_is_exact"]
+    return printed["min_lag"], printed["lag_is_exact"]
+
+
+@pytest.mark.parametrize(("group", "topic", "offset", "expected"), [
+    ("unread-partition", "orders", 1, (3, False)),
+    ("emptied-partition", "trimmed", 1, (3, True)),
+    ("past-the-end", "single", 99, (0, False)),
+])
+def test_lag(shop: Cluster, group: str, topic: str, offset: int, expected: tuple[int, bool]) -> None:
+    with shop.connect() as connection:
+        commit(connection, group, topic, offset)
+    assert agreed_lag(shop, group) == expected
+
+
+def test_lag_of_a_share_group_with_an_unread_partition(shop: Cluster) -> None:
+    shop("group", "seek", "queue", "orders", "--share", "-p", 0, "--to", 1)
+    assert agreed_lag(shop, "queue") == (3, False)
+
+
+def test_offsets(shop: Cluster) -> None:
+    [printed] = shop("topic", "describe", "trimmed", "-o", "json").json
+    shown = get_json(shop, "/console/api/offsets?topic=trimmed")
+    assert columns(printed["partitions"], "start", "high_watermark") == [[0, 4], [1, 1]]
+    assert columns(shown["offsets"], "start", "end") == [[0, 4], [1, 1]]
+
+
+@pytest.mark.parametrize(("text", "offsets"), [("LLER", [0, 1, 3]), ("b", [2, 3]), (".", [3])])
+def test_search(shop: Cluster, text: str, offsets: list[int]) -> None:
+    printed = shop("consume", "orders", "-p", 0, "--from", "beginning", "--exit", "--grep", text, "--ignore-case",
+                   "--fixed-strings", "-o", "json").json_lines
+    [shown] = get_json(shop, f"/console/api/scan?topic=orders&ranges=0:0:4&search={text}")["ranges"]
+    for records in (printed, shown["messages"]):
+        assert [record["offset"] for record in records] == offsets
+
+
+def test_controllers(shop: Cluster) -> None:
+    printed = shop("controller", "status", "-o", "json").json["members"]
+    shown = get_json(shop, "/console/api/controllers")["members"]
+    assert columns(shown, "node", "address", "behind") == columns(printed, "node", "address", "lag")
+    assert columns(shown, "responding") == [[True]]
