@@ -79,6 +79,12 @@ CLI::App* add_command_group(CLI::App& parent, const std::string& name, const std
     return parent.add_subcommand(name, text)->require_subcommand(1);
 }
 
+CLI::App* add_runnable(CLI::App& parent, Chosen& chosen, const std::string& name,
+                       const std::string& text, const std::shared_ptr<Runnable>& runnable) {
+    const auto run = [runnable] { return runnable->run(); };
+    return parent.add_subcommand(name, text)->callback([&chosen, run] { chosen.run = run; });
+}
+
 void add_document_command(CLI::App& parent, Chosen& chosen, const std::string& name,
                           const std::string& text, std::string (*document)()) {
     const auto print = [document] {

@@ -31,15 +31,27 @@ CLI::Option* each_once(CLI::Option* option);
 /// A check for numbers of 32 bits. CLI11's own names all of double's range when it refuses.
 CLI::Validator at_least(int32_t least);
 
+/// Hides the type of a command's options, so that a hundred commands don't each instantiate two
+/// callbacks and a control block.
+struct Runnable {
+    virtual ~Runnable() = default;
+    virtual base::Status run() = 0;
+};
+CLI::App* add_runnable(CLI::App& parent, Chosen& chosen, const std::string& name,
+                       const std::string& text, const std::shared_ptr<Runnable>& runnable);
+
 /// A command below `parent` whose options live in an `Options` (which has `base::Status run()`).
 template <class Options>
 std::pair<CLI::App*, std::shared_ptr<Options>> add_command(CLI::App& parent, Chosen& chosen,
                                                            const std::string& name,
                                                            const std::string& text) {
-    auto options = std::make_shared<Options>();
-    CLI::App* command = parent.add_subcommand(name, text);
-    command->callback([&chosen, options] { chosen.run = [options] { return options->run(); }; });
-    return {command, options};
+    struct WithOptions final : Runnable {
+        base::Status run() override { return options.run(); }
+        Options options;
+    };
+    const std::shared_ptr<Runnable> owner(static_cast<Runnable*>(new WithOptions()));
+    return {add_runnable(parent, chosen, name, text, owner),
+            {owner, &static_cast<WithOptions&>(*owner).options}};
 }
 
 /// The same with add_common_options(), for an `Options` that has a `common`.
