@@ -52,7 +52,10 @@ struct ManifestLoader {
             return problems.add("--password-dir", folder.string() + " is not a folder");
         for (auto& [name, user] : manifest.users) {
             if (user.password || name.find('/') != std::string::npos) continue;
-            if (!fs::exists(folder / name, error) && !error) continue;
+            if (!fs::exists(folder / name, error) && !error) {
+                user.missing_password_file = folder / name;
+                continue;
+            }
             const auto password = read_password(folder / name, "");
             if (problems.check(user.source, password.status())) user.password = *password;
         }

@@ -249,11 +249,16 @@ void parse_document(const Fields& in, Manifest& to) {
                          "this is a Kubernetes-style resource, not a file for moldau apply; to "
                          "see the format, run moldau export");
     in.allow_only({"topics", "users", "acls", "quotas", "schemas"});
-    for (const Fields& entry : in.maps("topics")) parse_topic(entry, to);
-    for (const Fields& entry : in.maps("users")) parse_user(entry, to);
-    for (const Fields& entry : in.maps("acls")) parse_acl(entry, to);
-    for (const Fields& entry : in.maps("quotas")) parse_quota(entry, to);
-    for (const Fields& entry : in.maps("schemas")) parse_schema_entry(entry, to);
+    const auto parse_list = [&](const char* section, auto parse_entry) {
+        const std::vector<Fields> entries = in.maps(section);
+        if (in.has(section) && entries.empty()) to.empty_lists.emplace(section, in.source(section));
+        for (const Fields& entry : entries) parse_entry(entry, to);
+    };
+    parse_list("topics", parse_topic);
+    parse_list("users", parse_user);
+    parse_list("acls", parse_acl);
+    parse_list("quotas", parse_quota);
+    parse_list("schemas", parse_schema_entry);
 }
 
 }  // namespace

@@ -12,6 +12,10 @@ void check_pruning(const PlanInput& in, Problems& problems) {
     if (in.pruning.sections.empty()) return;
     for (const std::string& file : in.wanted.empty_files)
         problems.add(file, "the file is empty, so --prune may delete too much; fill or remove it");
+    for (const auto& [section, source] : in.wanted.empty_lists)
+        if (in.pruning.sections.contains(section))
+            problems.add(source,
+                         "this list is empty, so --prune may delete too much; fill or remove it");
     const auto require = [&](const char* section, const auto& declared) {
         const auto is_covered = [&](const auto& entry) {
             return in.pruning.covers(section, entry.first);

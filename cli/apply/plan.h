@@ -82,7 +82,7 @@ struct Context {
     std::optional<std::string> principal;
     /// Of this command, if it logs in with one.
     std::optional<std::string> password;
-    /// Unknown without DESCRIBE_CONFIGS on the cluster.
+    /// Unknown without DESCRIBE_CONFIGS on the cluster, or if the cluster hides them.
     std::optional<rights::Authorizer::Settings> authorizer;
     /// By user and mechanism, why a log-in with the declared password failed.
     std::map<std::pair<std::string, std::string>, std::string> failed_logins;

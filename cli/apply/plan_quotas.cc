@@ -23,8 +23,14 @@ void plan_quota(const PlanInput& in, const rights::QuotaEntity& entity, const Qu
             {field.name, field.to ? wanted.limits.at(field.name) : 0, !field.to});
     Action action = exists ? Action::update : Action::create;
     if (wanted.limits.empty()) action = Action::remove;
-    plan.changes.push_back({action, "quota", quota_entity_text(alteration.entity), wanted.source,
-                            alteration, std::move(fields)});
+    const std::string name = quota_entity_text(alteration.entity);
+    for (const FieldChange& field : fields)
+        if (action == Action::update && !field.to)
+            plan.risks.push_back("this deletes the " + field.name + " of " + name);
+    if (!exists && entity.user.value_or("").starts_with("User:"))
+        plan.risks.push_back(wanted.source +
+                             ": a quota takes a user's name, not a principal; omit 'User:'");
+    plan.changes.push_back({action, "quota", name, wanted.source, alteration, std::move(fields)});
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ quotas: [{user: a, producer_byte_rate: 1}])";
                   {"quotas", "~user a consumer_byte_rate:2>; -user b request_percentage:3>"}}) {
         pruning = {{section}};
         EXPECT_EQ(changes(current, wanted), expected);
-        EXPECT_EQ(plan.risks.empty(), section == "configs");
+        EXPECT_EQ(plan.risks.size(), section == "quotas" ? 2U : 1U);
     }
 }
 
@@ -49,6 +49,25 @@ TEST_F(PlanTest, PruningNeedsADeclaredResourceInItsScope) {
     for (const char* wanted : {"topics: []", "users: []", "topics: [{name: b.old}]"})
         EXPECT_THAT(changes(current, wanted), HasSubstr("would delete them all"));
     EXPECT_THAT(changes(current, "# nothing"), HasSubstr("f: the file is empty"));
+    EXPECT_THAT(changes(current, "topics: [{name: a.new}]\n---\ntopics:"),
+                HasSubstr("f:3: this list is empty"));
+    EXPECT_EQ(changes(current, "topics: [{name: a.old}]\nusers: []"), "");
+}
+
+TEST_F(PlanTest, ResettingACleanupPolicyNeedsConfirmation) {
+    const std::string current =
+        "topics: [{name: a, config: {cleanup.policy: compact, segment.ms: 1h}}]";
+    changes(current, "topics: [{name: a}]");
+    EXPECT_EQ(plan.notes.size(), 1U);
+    pruning = {{"configs"}};
+    changes(current, "topics: [{name: a}]");
+    ASSERT_EQ(plan.risks.size(), 1U);
+    EXPECT_THAT(plan.risks[0], HasSubstr("resets cleanup.policy=compact of a"));
+}
+
+TEST_F(PlanTest, AQuotaForAPrincipalIsReported) {
+    changes("", "quotas: [{user: 'User:a', producer_byte_rate: 1}]");
+    EXPECT_THAT(lines(plan.risks), HasSubstr("omit 'User:'"));
 }
 
 TEST_F(PlanTest, PruningKeepsApplicationStateCopiesAndAdministrators) {

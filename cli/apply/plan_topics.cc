@@ -38,18 +38,34 @@ void plan_topic_creation(const PlanInput& in, const std::string& name, Plan& pla
         {Action::create, "topic", name, wanted.source, topic, diff_topic({}, wanted, false)});
 }
 
+Alteration plan_configs(const std::string& topic, const std::vector<FieldChange>& fields,
+                        bool prune, Plan& plan) {
+    Alteration out{ConfigOf::topic, topic};
+    std::vector<std::string> kept;
+    for (const FieldChange& field : fields) {
+        if (field.to || prune) out.options.emplace_back(field.name, field.to);
+        if (field.to) continue;
+        const std::string setting = field.name + "=" + field.from.value_or("");
+        if (!prune) kept.push_back(setting);
+        // Validation counts only the messages that would expire at once.
+        else if (field.name == "cleanup.policy" || field.name.starts_with("retention."))
+            plan.risks.push_back(fmt::format(
+                "this resets {} of {} to the cluster's default, which may keep fewer messages",
+                setting, topic));
+    }
+    constexpr size_t max_names = 10;
+    if (!kept.empty())
+        plan.notes.push_back(
+            fmt::format("topic {} keeps undeclared configs unless --prune configs covers it: {}",
+                        topic, abridged(kept, max_names)));
+    return out;
+}
+
 void plan_topic_update(const PlanInput& in, const std::string& name, Plan& plan) {
     const TopicSpec &wanted = in.wanted.topics.at(name), &current = in.current.topics.at(name);
     const bool prune = in.pruning.covers("configs", name);
-    TopicUpdate update{{ConfigOf::topic, name}};
-    for (const FieldChange& field : diff_settings(current.config, wanted.config, true)) {
-        if (field.to || prune) update.configs.options.emplace_back(field.name, field.to);
-        else
-            plan.notes.push_back(
-                fmt::format("topic {} keeps the undeclared {}={}; to reset it, "
-                            "add --prune configs",
-                            name, field.name, *field.from));
-    }
+    TopicUpdate update{
+        plan_configs(name, diff_settings(current.config, wanted.config, true), prune, plan)};
     if (wanted.partitions != current.partitions) update.partitions = wanted.partitions;
     if (update.partitions && update.partitions < current.partitions)
         return plan.problems.add(

@@ -18,6 +18,10 @@ std::set<std::string> final_mechanisms(const UserSpec& current, const UserSpec& 
 void plan_user(const PlanInput& in, const std::string& name, const UserSpec& wanted, Plan& plan) {
     const bool exists = in.current.users.contains(name);
     const UserSpec current = exists ? in.current.users.at(name) : UserSpec();
+    if (!wanted.missing_password_file.empty())
+        plan.notes.push_back(
+            fmt::format("the password of {} is not compared, because {} does not exist", name,
+                        wanted.missing_password_file));
     const bool is_caller = in.context.principal == "User:" + name;
     const auto mechanisms =
         final_mechanisms(current, wanted, in.pruning.covers("users", name) && !is_caller);
@@ -63,7 +67,8 @@ void plan_users(const PlanInput& in, Plan& plan) {
         if (!in.context.authorizer)
             return plan.problems.add("",
                                      "--prune users needs DESCRIBE_CONFIGS on the cluster, to "
-                                     "find the super users that it must keep");
+                                     "find the super users that it must keep, and Apache Kafka "
+                                     "hides them; delete users by name");
         if (in.context.principal == principal)
             plan.notes.push_back("--prune keeps " + name + ", the user of this command");
         else if (in.context.authorizer->super_users.contains(principal))

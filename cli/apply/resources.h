@@ -32,6 +32,7 @@ struct UserSpec {
     Source source = {};
     std::set<std::string> mechanisms = {};
     std::optional<std::string> password = {};
+    std::string missing_password_file = {};  // in --password-dir
 };
 
 struct QuotaSpec {
@@ -62,6 +63,7 @@ struct Resources {
 struct Manifest : Resources {
     std::map<std::string, SubjectSpec> subjects;
     std::vector<std::string> empty_files;
+    std::multimap<std::string, Source> empty_lists;  // by section
 };
 
 /// Only the sections that were requested, and no internal topics.

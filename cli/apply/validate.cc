@@ -1,6 +1,7 @@
 #include "cli/apply/session.h"
 #include "cli/cluster/acls.h"
 #include "cli/cluster/deleted_topics.h"
+#include "cli/links/link_requests.h"
 #include "cli/partitions/replication_factor.h"
 #include "cli/partitions/retention.h"
 
@@ -14,6 +15,7 @@ class Validator {
     Validator(Session& session, Plan& plan) : session_(session), plan_(plan) {}
 
     base::Status check(const Change&, const NewTopic& topic) {
+        note_if_deleted(topic.name);
         return create_topic(session_.step(), topic, /*if_not_exists=*/false, kValidateOnly)
             .status();
     }
@@ -32,6 +34,7 @@ class Validator {
         RETURN_IF_ERROR(session_.retry(alter_configs, std::vector{update.configs},
                                        "can't change the configuration", kValidateOnly));
         estimate_removals(update.configs);
+        note_if_copy(change.name);
         return base::ok();
     }
 
@@ -67,6 +70,31 @@ class Validator {
                                   " needs ALTER on the cluster; apply as a user with that right");
     }
 
+    /// A note is not worth a denial in the audit trail, or a failed run.
+    bool may_describe() {
+        if (!may_describe_)
+            may_describe_ =
+                session_.retry(has_cluster_right, rights::Operation::describe).value_or(false);
+        return *may_describe_;
+    }
+
+    void note_if_deleted(const std::string& topic) {
+        if (!may_describe()) return;
+        const auto deleted = describe_deleted_topics(session_.step(), topic);
+        if (deleted.ok() && !deleted->topics.empty())
+            plan_.notes.push_back(
+                "the new topic " + topic +
+                " starts empty; for the messages of the deleted one, see moldau topic undelete");
+    }
+
+    void note_if_copy(const std::string& topic) {
+        if (!may_describe()) return;
+        if (!link_copies_) link_copies_ = read_only_copies(session_.step());
+        if (const auto copy = link_copies_->find(topic); copy != link_copies_->end())
+            plan_.notes.push_back("link " + copy->second + " may undo changes to its copy " +
+                                  topic + "; make them at the source");
+    }
+
     void estimate_removals(const Alteration& alteration) {
         const auto estimate = session_.retry(plan_retention, alteration);
         if (estimate.ok() && !estimate->summary().empty())
@@ -79,7 +107,8 @@ class Validator {
 
     Session& session_;
     Plan& plan_;
-    std::optional<bool> may_alter_;
+    std::optional<bool> may_alter_, may_describe_;
+    std::optional<std::map<std::string, std::string>> link_copies_;
 };
 
 }  // namespace

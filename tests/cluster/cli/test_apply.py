@@ -109,6 +109,8 @@ def test_pruning_needs_confirmation_and_stays_within_its_prefix(secured: Cluster
     assert "add --yes" in apply(secured, resources("shop.a"), *prune, env=env, code=USAGE).err
     assert "applied 6 changes" in apply(secured, resources("shop.a"), *prune, "--yes", env=env).out
     assert secured("export").out == before
+    assert "topic undelete" in apply(secured, "topics: [{name: shop.b}]", "--dry-run").err
+    assert not apply(secured, "topics: [{name: shop.c}]", "--dry-run").err
     secured("topic", "undelete", "shop.b")
 
 
@@ -131,6 +133,20 @@ def test_a_user_rotates_passwords_but_cannot_lock_themselves_out(secured: Cluste
     env = {**login("ci", "new"), "PASSWORD": "newer"}
     result = apply(secured, user + acl % "describe", "--prune", "acls", "--yes", env=env, code=USAGE)
     assert "would lock you out" in result.err and "this command logs in with" in result.err
+
+
+def test_a_missing_password_file_is_reported(secured: Cluster, tmp_path: pathlib.Path) -> None:
+    result = apply(secured, "users: [{name: admin}]", "--password-dir", tmp_path)
+    assert f"not compared, because {tmp_path}/admin does not exist" in result.err
+
+
+def test_a_change_that_a_link_may_undo_is_reported(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+    cluster.start()
+    cluster("topic", "create", "a")
+    with contextlib.closing(Cluster(tmp_path / "standby")) as standby:
+        standby.start()
+        standby("link", "create", "old", "--source", cluster.address(), "--wait")
+        assert "link old may undo" in apply(standby, "topics: [{name: a, config: {retention.ms: -1}}]").err
 
 
 def test_a_team_needs_rights_only_on_its_topics(secured: Cluster) -> None:

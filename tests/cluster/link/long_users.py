@@ -61,3 +61,16 @@ def test_old_passwords_work_with_the_same_rights(tmp_path: pathlib.Path) -> None
         as_ann = ("-e", "-b", cluster.address(), "--command-config", ann)
         assert moldau("consume", "allowed", *as_ann).out == "hello\n"
         assert moldau("consume", "denied", *as_ann).code != OK
+
+
+def test_apply_and_export_work_although_kafka_hides_its_super_users(tmp_path: pathlib.Path) -> None:
+    text = """
+topics: [{name: a, partitions: 2, config: {retention.ms: 1d}}]
+acls: [{principal: ann, topic: a, operations: read}]"""
+    with (running_kafka(tmp_path / "kafka", SETTINGS) as kafka,
+          contextlib.closing(Cluster(tmp_path / "moldau", secure=True)) as cluster):
+        cluster.start()
+        kafka("apply", "-f", "-", stdin=text)
+        wait_until(lambda: "User:ann" in kafka("export", "acls").out, "the ACL")
+        cluster("apply", "-f", "-", stdin=kafka("export").out)
+        cluster("apply", "-f", "-", "--check", stdin=text)
