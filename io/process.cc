@@ -51,11 +51,13 @@ double started_after_boot() {
 }  // namespace
 
 ProcessUse process_use() {
-    const double age = seconds_of(CLOCK_BOOTTIME) - started_after_boot();
+    // Computed once, because monitoring takes each change for a restart.
+    static const double started = static_cast<double>(wall_clock()) / 1000 -
+                                  (seconds_of(CLOCK_BOOTTIME) - started_after_boot());
     return {.descriptors = open_descriptors(),
             .resident_bytes = resident_bytes(),
             .cpu_seconds = seconds_of(CLOCK_PROCESS_CPUTIME_ID),
-            .started = static_cast<double>(wall_clock()) / 1000 - age};
+            .started = started};
 }
 
 uint64_t bytes_read() {

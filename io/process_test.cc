@@ -16,6 +16,7 @@ TEST(Process, TellsWhatItUses) {
     const double now = static_cast<double>(wall_clock()) / 1000;
     EXPECT_LE(before.started, now + 1);
     EXPECT_GT(before.started, now - 3600) << "this test has not run for an hour";
+    EXPECT_EQ(process_use().started, before.started);
     {
         const std::ifstream one("/dev/null"), two("/dev/null");
         EXPECT_EQ(process_use().descriptors, before.descriptors + 2);
