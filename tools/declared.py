@@ -26,6 +26,7 @@ SCOPES = {
     "CMakeLists.txt": "build",
     "bench/*": "build test bench",
     "tests/kubernetes/*": "build test kubernetes",
+    "tests/soak/*": "build test soak",
     "tests/cluster/docs/all_pages.py": "build test docs",
     "tools/*": "*",
     "*": "build test",

@@ -38,7 +38,7 @@ for path in sys.argv[1:]:
 PYTHON
 
 mapfile -t programs < <(checked '*.py')
-mapfile -t typed < <(checked '*.py' ':!tests' && checked 'tests/harness/*.py' 'tests/runner/*.py')
+mapfile -t typed < <(checked '*.py' ':!tests' && checked 'tests/harness/*.py' 'tests/runner/*.py' 'tests/soak/*.py')
 note "ruff on ${#programs[@]} files, mypy on ${#typed[@]}"
 PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 - <<'PYTHON'
 import pathlib

@@ -1,0 +1,1 @@
+"""The soak test: every feature at once, under faults, for long enough to show leaks."""
