@@ -1,0 +1,1 @@
+"""./dev qualify: all long tests on one commit."""

@@ -1,0 +1,62 @@
+"""The stages, in the order in which they start."""
+
+import dataclasses
+import enum
+
+
+class Network(enum.Enum):
+    OWN = enum.auto()  # it downloads nothing, so it gets a namespace
+    DOWNLOADS = enum.auto()  # it needs the machine's network, but isolates its servers itself
+    PORTS = enum.auto()  # it also listens there, so no two of these run at once
+
+
+@dataclasses.dataclass(frozen=True)
+class Stage:
+    name: str
+    section: str  # of docs/evidence.md
+    command: str
+    timeout_minutes: float  # allows for a first build on two cores
+    summary: str  # a regular expression for the parts of its output that the page quotes
+    network: Network = Network.DOWNLOADS
+    picture: str = ""  # an SVG file that it writes
+    may_skip_tests: bool = False
+
+
+FAULTS, KAFKA, INSTALLATION = "Faults", "Kafka's clients and tests", "Installation and docs"
+COUNTS = r"(?:\d+ failed, )?\d+ passed(?:, \d+ \w+)*"
+LAST_COUNTS = r"^\d+ passed, \d+ failed, \d+ skipped$"
+RELEASES = {"0.1.0": "74dc65d", "0.2.0": "5539d943", "0.3.0": "bfd483c5"}
+
+
+def program(name: str, summary: str) -> Stage:
+    return Stage(f"programs-{name}", KAFKA, f"./dev program {name} --minutes 5", 50, summary, Network.PORTS)
+
+
+def upgrade(name: str, arguments: str) -> Stage:
+    return Stage(f"upgrade-{name}", "Upgrades", f"./dev upgrade {arguments}", 75,
+                 r"metadata level \d+ becomes \d+|\d+ acknowledged(?=, \d+ refused)|no anomaly|ANOMALIES.*",
+                 Network.OWN)
+
+
+STAGES = (
+    Stage("soak", "Soak", "./dev soak --minutes 90", 160, r"(?<=^soak: ).*", Network.OWN, "build/soak/soak.svg"),
+    Stage("docs", INSTALLATION, "./dev docs", 90, COUNTS),
+    Stage("bucket", FAULTS, "./dev bucket", 60, COUNTS, Network.PORTS),
+    program("word-count", r"\d+ updates of \d+ words|all counts are right"),
+    program("connect", r"all \d+ numbers are there.*"),
+    program("flink", r"[\w-]+: of \d+ orders .*"),
+    program("transactions", r"each client was given \d+ orders|[\w-]+: \d+ transactions committed"),
+    Stage("link", KAFKA, "./dev link --minutes 5", 90, rf"{COUNTS}|each of \d+ orders .*", Network.PORTS),
+    *(upgrade(release, commit) for release, commit in RELEASES.items()),
+    # The first release can't be secured.
+    *(upgrade(f"secured-{release}", f"{commit} --secure") for release, commit in list(RELEASES.items())[1:]),
+    Stage("chaos", FAULTS, "./dev chaos --minutes 20 --rate 300", 75, r"^Nothing was lost[^\n]*there|--seed \d+",
+          Network.OWN),
+    Stage("kubernetes", "Kubernetes", "./dev kubernetes", 90, COUNTS),
+    Stage("twin", KAFKA, "./dev twin", 120, r"^\d+ cells: .*"),
+    Stage("conformance", KAFKA, "./dev conformance", 120, r"\d+ passed, \d+ listed failures.*"),
+    Stage("simulations", "Simulations", "./dev search --minutes 30", 90, r"^no failure in \d+ seeds"),
+    Stage("fuzz", "Simulations", "./dev fuzz 60", 120, LAST_COUNTS),
+    Stage("release", INSTALLATION, "./dev release", 120, COUNTS, Network.PORTS),
+    Stage("fresh", INSTALLATION, "./dev fresh --ccache", 180, rf"{LAST_COUNTS}|debian-12 passed", may_skip_tests=True),
+)
