@@ -43,6 +43,12 @@ def test_a_metadata_log_that_is_cut_is_flat(period):
     assert judge(run)[0] == Outcome.PASSED
 
 
+def test_a_metadata_log_that_still_fills_is_not_judged():
+    run = healthy(25)
+    run.gauges[verdict.METADATA_LOG.name] = [(at, at / 2) for at in range(0, 1500, 10)]
+    assert judge(run)[0] == Outcome.NOT_JUDGED
+
+
 def test_a_short_run_and_missing_samples_are_never_flat():
     short, cut_off, absent = healthy(19), healthy(), healthy()
     del cut_off.gauges[verdict.MEMORY.name][410:]

@@ -34,6 +34,7 @@ class Lab:
         self.started_at = time.monotonic()
         self.cluster = Cluster(folder / "cluster", len(scenario.VOTERS), secure=True)
         self.cluster.port = int(self.cluster.broker()["address"].rpartition(":")[2])
+        self.cluster("topic", "alter", "lab-keys", *(f"--set={option}" for option in scenario.COMPACTED_TOPIC_OPTIONS))
 
     def seconds(self) -> float:
         return time.monotonic() - self.started_at

@@ -20,6 +20,8 @@ OPTIONS = {
        for topic in ("offsets.topic", "transaction.state.log", "share.coordinator.state.topic")
        for key, value in (("num.partitions", 6), ("segment.bytes", 1 << 20))},
 }
+# The load keeps adding keys. In the lab's tiny segments they would take ever more descriptors and rows.
+COMPACTED_TOPIC_OPTIONS = (f"segment.bytes={64 << 20}", "segment.ms=20000", "min.cleanable.dirty.ratio=0.01")
 
 # {victim} and {other} are the voters that may be restarted.
 FAULTS = (

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 
 Series = Sequence[tuple[float, float]]  # seconds since the load began, and a value
 
-MIN_SECONDS = 20 * 60  # so that a quarter holds a round of faults
+MIN_SECONDS = 20 * 60
 MIN_SAMPLES = 15  # in each compared quarter
 
 
@@ -24,12 +24,13 @@ class Gauge:
     name: str
     slack: float
     ratio: float = 0.1
+    min_level: float = 0  # below this it is still filling, and not judged
 
 
 MEMORY = Gauge("memory, MiB", 8)  # the store's two write buffers fill and empty
 DESCRIPTORS = Gauge("descriptors", 10)
 THREADS = Gauge("threads", 2)
-METADATA_LOG = Gauge("metadata log and snapshot, KiB", 512)  # a snapshot cuts the log by this much
+METADATA_LOG = Gauge("metadata log and snapshot, KiB", 512, min_level=512)  # a snapshot halves a log of 1 MiB
 PARTITION_ROWS = Gauge("partition metadata, KiB", 64)
 METRIC_SERIES = Gauge("metric series", 50)
 LATENCY_P50 = Gauge("produce latency p50, ms", 2, 0.5)
@@ -71,6 +72,8 @@ def trend(gauge: Gauge, run: Measurements) -> Trend | None:
     if run.seconds < MIN_SECONDS or min(len(early), len(late)) < MIN_SAMPLES:
         return None
     level = statistics.median(early)
+    if level < gauge.min_level:
+        return None
     return Trend(level, statistics.median(late), level + max(gauge.slack, gauge.ratio * level))
 
 
@@ -97,5 +100,5 @@ def judge(run: Measurements) -> tuple[Outcome, str]:
     if run.seconds < MIN_SECONDS:
         return Outcome.NOT_JUDGED, f"not judged: nothing was lost, but a trend needs {MIN_SECONDS // 60} minutes"
     if unknown := [name for name, found in trends.items() if not found]:
-        return Outcome.NOT_JUDGED, f"not judged: nothing was lost, but too few samples of {'; '.join(unknown)}"
+        return Outcome.NOT_JUDGED, f"not judged: nothing was lost, but too little data on {'; '.join(unknown)}"
     return Outcome.PASSED, f"passed: in {run.seconds / 60:.0f} minutes nothing was lost, and all gauges stayed flat"
