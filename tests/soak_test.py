@@ -62,7 +62,7 @@ def test_a_short_run_and_missing_samples_are_never_flat():
 @pytest.mark.parametrize(("minutes", "series", "problem"), [
     (5, [], "no backups"),
     (90, [(10, 0), (5000, 0)], "no backups"),
-    (90, [(10, 1), (2000, 9), (5000, 9)], "no backups in the second half"),
+    (90, [(10, 1), (2000, 9), (5000, 9), (5500, 10)], "no backups in the second half"),
 ])
 def test_a_feature_without_work_fails(minutes, series, problem):
     run = healthy(minutes)

@@ -86,7 +86,7 @@ def latencies(report: Any) -> dict[str, Series]:
             for gauge, key in ((LATENCY_P50, "p50_ms"), (LATENCY_P99, "p99_ms"))}
 
 
-def work(report: Any) -> dict[str, Series]:
+def work(report: Any, seconds: float) -> dict[str, Series]:
     faults: list[tuple[float, float]] = []
     mistakes: list[tuple[float, float]] = []
     for step in report["steps"]:
@@ -95,5 +95,5 @@ def work(report: Any) -> dict[str, Series]:
             series.append((step["from"], len(series) + 1))
     # Totals suffice for the last two, because the lab waits for both after each fault.
     return {"faults": faults, "operators' mistakes": mistakes,
-            "acknowledged records": [(report["seconds"], report["whole"]["acknowledged"])],
-            "committed transactions": [(report["seconds"], report["committed"])]}
+            "acknowledged records": [(seconds, sum(row["acknowledged"] for row in report["partitions"]))],
+            "committed transactions": [(seconds, report["committed"])]}

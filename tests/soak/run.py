@@ -58,8 +58,8 @@ class Soak:
             with self._noting_failure(), self.lab.restarted_cluster():
                 for client in self.clients:
                     client.verify()
-        return verdict.Measurements(seconds, {**self.gauges, **latencies(report)}, {**work(report), **self.work},
-                                    self.problems)
+        return verdict.Measurements(seconds, {**self.gauges, **latencies(report)},
+                                    {**work(report, seconds), **self.work}, self.problems)
 
     def _run_clients(self, seconds: float) -> None:
         """They stop before the lab does, because it compares the replicas of their topics too."""

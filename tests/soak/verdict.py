@@ -87,7 +87,7 @@ def idle_features(run: Measurements) -> list[str]:
     for name, series in run.work.items():
         if total(series) == 0:
             found.append(f"no {name}")
-        elif run.seconds >= MIN_SECONDS and total(series) == total(series, run.seconds / 2):
+        elif run.seconds >= MIN_SECONDS and total(series, run.seconds) == total(series, run.seconds / 2):
             found.append(f"no {name} in the second half")
     return found
 
