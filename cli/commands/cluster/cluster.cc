@@ -1,6 +1,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -52,10 +53,14 @@ struct ClusterStatus {
             health.backups.advice = "For the cause: moldau backup list";
             return;
         }
+        std::map<std::string, std::string> brokers_by_error;
         for (const Witness& broker : survey.witnesses)
             if (broker.backups.ok() && !broker.backups->bucket_error.empty())
-                backups->bucket_error =
-                    "at " + broker.address.text() + ", " + broker.backups->bucket_error;
+                brokers_by_error[broker.backups->bucket_error] += broker.address.text() + ", ";
+        backups->bucket_error =
+            absl::StrJoin(brokers_by_error, "; ", [](std::string* out, const auto& entry) {
+                *out += "at " + entry.second + entry.first;
+            });
         health.backups = kafka::backup_status(*backups, io::wall_clock());
         if (const auto* last = kafka::last_good_backup(*backups))
             health.last_backup_ms = last->time_ms;

@@ -257,12 +257,16 @@ def test_the_schedule_and_retention_and_their_status(cluster):
     assert "is intact" in verified.out, verified
 
 
-def test_status_names_the_one_broker_with_a_wrong_bucket(site, tmp_path):
-    site.kill(2)
-    site.add_properties(2, f"bucket.url={tmp_path}/typo\n")
-    site.serve(2)
-    wait_until(lambda: f"unusable: at {site.address(2)}" in moldau("cluster", "status", "-b", site.address(0)).err,
-               "the status warns")
+def test_status_names_each_broker_with_a_wrong_bucket(site, tmp_path):
+    def named():
+        warning = moldau("cluster", "status", "-b", site.address(0)).err.partition("unusable: ")[2].partition("\n")[0]
+        return [node for node in site.ids if site.address(node) in warning]
+
+    for node in (1, 2):
+        site.kill(node)
+        site.add_properties(node, f"bucket.url={tmp_path}/typo\n")
+        site.serve(node)
+    wait_until(lambda: named() == [1, 2], "the status warns")
 
 
 def test_a_backup_needs_a_bucket_and_a_key(cluster, store):
