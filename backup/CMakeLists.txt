@@ -5,8 +5,9 @@ moldau_library(backup
     DEPS base identity kafka metadata proto_backup records registry_core storage tiering absl::strings)
 
 moldau_test(backup_test
-    SOURCES format_test.cc
-    DEPS backup)
+    SOURCES cut_test.cc format_test.cc
+    DEPS backup
+    THREADS)
 
 moldau_test(backup_sim
     SOURCES sim/backup_sim_test.cc sim/model_cluster.cc

@@ -45,43 +45,62 @@ base::Status check_leaders(const metadata::Image& image) {
     return base::ok();
 }
 
-/// Otherwise an end or a hold may be a deposed leader's, or a partition is missing.
-bool has_same_leaders(const metadata::Image& before, const metadata::Image& after) {
-    if (before.partition_count() != after.partition_count()) return false;
-    for (const auto& [name, topic] : before.topics())
+/// Clients' topics may come and go. After any other change, an end or a hold may be a deposed
+/// leader's, a position may be of an earlier topic, or an undeleted topic would count as empty.
+base::Status check_changes(const metadata::Image& before, const metadata::Image& after) {
+    for (const auto& [name, topic] : after.topics()) {
+        const auto namesake = before.topic(name);
+        const bool may_grow =
+            stage_of(*topic) == Stage::records && (!namesake || namesake->id == topic->id);
         for (const auto& p : topic->partitions) {
-            const auto* now = after.partition({topic->id, p->index});
-            if (now == nullptr || now->leader_epoch != p->leader_epoch) return false;
+            const auto* old = before.partition({topic->id, p->index});
+            if (old != nullptr ? old->leader_epoch != p->leader_epoch
+                               : !may_grow || p->leader_epoch > 0)
+                return absl::AbortedError(partition_name(*topic, p->index) +
+                                          " has changed its leader during the cut");
         }
-    return true;
+    }
+    return check_leaders(after);
 }
 
 /// Returns them in the order of the request.
 base::Result<std::vector<Ends>> list_ends(Cluster& cluster, base::BrokerId leader,
                                           const kafka::CutBackupRequest& request) {
     ASSIGN_OR_RETURN(auto response, call_broker(cluster, leader, request));
-    auto ends = response.ends.begin();
-    for (const auto& topic : request.topics)
-        for (const auto& p : topic.partitions) {
-            const auto error = ends == response.ends.end() ? kafka::ErrorCode::unknown_server_error
-                                                           : ends++->error_code;
-            if (error != kafka::ErrorCode::none)
-                return absl::AbortedError(
-                    fmt::format("can't read the end of {}-{} from broker {}: {}", topic.name,
-                                p.index, leader.value, kafka::name(error)));
-        }
+    size_t count = 0;
+    for (const auto& topic : request.topics) count += topic.partitions.size();
+    response.ends.resize(count, {.error_code = kafka::ErrorCode::unknown_server_error});
     return std::move(response.ends);
 }
 
-base::Status read_stage(Cluster& cluster, Stage stage, Cut& cut) {
+base::Status check_ends(const Ends& ends, const metadata::Topic& topic,
+                        const metadata::Partition& p) {
+    if (ends.error_code == kafka::ErrorCode::none) return base::ok();
+    return absl::AbortedError(fmt::format("can't read the end of {} from broker {}: {}",
+                                          partition_name(topic, p.index), p.leader.value,
+                                          kafka::name(ends.error_code)));
+}
+
+base::Status check_ends(const Cut& cut) {
+    for (const auto& [id, ends] : cut.ends) {
+        const metadata::Topic& topic = *cut.image->topic(id);
+        for (size_t i = 0; i < ends.size(); ++i)
+            RETURN_IF_ERROR(check_ends(ends[i], topic, *topic.partitions[i]));
+    }
+    return base::ok();
+}
+
+/// Requests the ends that have an error.
+base::Status read_missing_ends(Cluster& cluster, Cut& cut) {
     std::map<base::BrokerId, kafka::CutBackupRequest> requests;
-    for (const auto& [name, topic] : cut.image->topics()) {
-        if (stage_of(*topic) != stage) continue;
-        cut.ends[topic->id].resize(topic->partitions.size());
-        for (const auto& p : topic->partitions) {
-            auto& topics = requests[p->leader].topics;
-            if (topics.empty() || topics.back().name != name) topics.push_back({name});
-            topics.back().partitions.push_back({p->index, p->leader_epoch});
+    for (const auto& [id, ends] : cut.ends) {
+        const metadata::Topic& topic = *cut.image->topic(id);
+        for (size_t i = 0; i < ends.size(); ++i) {
+            if (ends[i].error_code == kafka::ErrorCode::none) continue;
+            const metadata::Partition& p = *topic.partitions[i];
+            auto& topics = requests[p.leader].topics;
+            if (topics.empty() || topics.back().name != topic.name) topics.push_back({topic.name});
+            topics.back().partitions.push_back({p.index, p.leader_epoch});
         }
     }
     for (const auto& [leader, request] : requests) {
@@ -92,6 +111,40 @@ base::Status read_stage(Cluster& cluster, Stage stage, Cut& cut) {
                 cut.ends[cut.image->topic(topic.name)->id][static_cast<size_t>(p.index)] = *next++;
     }
     return base::ok();
+}
+
+/// Forgets the ends of deleted topics.
+base::Status update_image(Cluster& cluster, Cut& cut) {
+    ASSIGN_OR_RETURN(auto image, cluster.newest_image());
+    RETURN_IF_ERROR(check_changes(*cut.image, *image));
+    cut.image = std::move(image);
+    std::erase_if(cut.ends, [&](const auto& entry) { return !cut.image->topic(entry.first); });
+    return base::ok();
+}
+
+/// Gives `ends` to the stage's partitions that have none yet.
+void add_partitions(Stage stage, const Ends& ends, Cut& cut) {
+    for (const auto& [name, topic] : cut.image->topics())
+        if (stage_of(*topic) == stage) cut.ends[topic->id].resize(topic->partitions.size(), ends);
+}
+
+/// Retries, as the leader of a new partition may not have opened it yet.
+base::Status read_stage(Cluster& cluster, Stage stage, base::InstantMs deadline, Cut& cut) {
+    add_partitions(stage, {.error_code = kafka::ErrorCode::operation_not_attempted}, cut);
+    for (int64_t retries = 0;; ++retries) {
+        RETURN_IF_ERROR(read_missing_ends(cluster, cut));
+        if (auto status = check_ends(cut); status.ok() || cluster.now() >= deadline) return status;
+        RETURN_IF_ERROR(cluster.sleep(std::chrono::milliseconds(kDrainBackoff.delay_ms(retries))));
+        RETURN_IF_ERROR(update_image(cluster, cut));
+    }
+}
+
+base::Status read_stages(Cluster& cluster, base::InstantMs deadline, Cut& cut) {
+    RETURN_IF_ERROR(read_stage(cluster, Stage::positions, deadline, cut));
+    // Neither a position nor a commit of the cut can refer to a partition that is created later.
+    RETURN_IF_ERROR(update_image(cluster, cut));
+    RETURN_IF_ERROR(read_stage(cluster, Stage::records, deadline, cut));
+    return read_stage(cluster, Stage::schemas, deadline, cut);
 }
 
 /// The transaction coordinators' part in a cut.
@@ -158,16 +211,16 @@ base::Result<Cut> take_cut(Cluster& cluster, std::chrono::milliseconds max_hold)
     ASSIGN_OR_RETURN(cut.image, cluster.newest_image());
     RETURN_IF_ERROR(check_leaders(*cut.image));
     CommitHold hold(cluster, *cut.image, max_hold);
+    const metadata::ImagePtr first = cut.image;
+    const base::InstantMs deadline = cluster.now() + max_hold.count();
     base::Status status = hold.begin();
     cut.time_ms = cluster.trusted_time();
-    for (const Stage stage : {Stage::positions, Stage::records, Stage::schemas})
-        if (status.ok()) status = read_stage(cluster, stage, cut);
+    if (status.ok()) status = read_stages(cluster, deadline, cut);
     status.Update(hold.end());
     RETURN_IF_ERROR(status);
-    ASSIGN_OR_RETURN(auto after, cluster.newest_image());
-    if (!has_same_leaders(*cut.image, *after))
-        return absl::AbortedError("partitions or their leaders have changed during the cut");
-    cut.image = std::move(after);
+    RETURN_IF_ERROR(update_image(cluster, cut));
+    RETURN_IF_ERROR(check_changes(*first, *cut.image));
+    add_partitions(Stage::records, {}, cut);
     return cut;
 }
 
@@ -176,6 +229,7 @@ base::Result<Ends> read_ends(Cluster& cluster, const metadata::Topic& topic,
     ASSIGN_OR_RETURN(
         const auto ends,
         list_ends(cluster, p.leader, {.topics = {{topic.name, {{p.index, p.leader_epoch}}}}}));
+    RETURN_IF_ERROR(check_ends(ends.front(), topic, p));
     return ends.front();
 }
 

@@ -23,6 +23,17 @@ class PartitionCopier {
         : context_(context), topic_(topic), row_(row), ends_(ends), copy_(copy) {}
 
     base::Result<bool> run() {
+        auto is_complete = copy();
+        if (!absl::IsAborted(is_complete.status())) return is_complete;
+        const auto image = context_.cluster.newest_image();
+        if (!image.ok() || (*image)->topic(topic_.id)) return is_complete;
+        restart_at(ends_.end);  // the topic has been deleted
+        copy_.set_local_start(ends_.end);
+        return false;
+    }
+
+  private:
+    base::Result<bool> copy() {
         ASSIGN_OR_RETURN(const bool matches, matches_log());
         if (matches) keep_from(ends_.start);
         else restart_at(ends_.start);
@@ -44,7 +55,6 @@ class PartitionCopier {
         return is_complete_;
     }
 
-  private:
     base::Result<Fetched> fetch(base::Offset from,
                                 Isolation isolation = Isolation::read_uncommitted) const {
         Cluster& cluster = context_.cluster;

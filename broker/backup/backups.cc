@@ -14,6 +14,7 @@
 #include "broker/tiering/bucket_setup.h"
 #include "config/bucket_options.h"
 #include "config/view.h"
+#include "io/heap.h"
 #include "io/priority.h"
 #include "kafka/backup_status.h"
 #include "metadata/tier.h"
@@ -174,6 +175,7 @@ class NodeBackups final : public Backups {
             const int64_t run = ++started_runs_;
             lock.unlock();
             const base::Result<int64_t> id = take_backup(full);
+            services_.shards.block([] { io::return_free_heap(); });
             lock.lock();
             if (absl::IsCancelled(id.status())) return;
             failures = id.ok() ? 0 : failures + 1;
