@@ -26,6 +26,9 @@ RdSender::RdSender(Shared& shared, uint32_t process, Counts& counts, uint64_t& c
         config.set("transactional.id", transactional_id);
         config.set("transaction.timeout.ms", transaction_timeout_ms);
         config.set("message.timeout.ms", transaction_timeout_ms);  // must not be longer
+        // After COORDINATOR_NOT_AVAILABLE, send_offsets_to_transaction() ignores its timeout, and
+        // retries only when a connection changes its state (librdkafka's issue 5456).
+        config.set("connections.max.idle.ms", transaction_timeout_ms);
     }
     rd_kafka_conf_set_opaque(config.raw(), this);
     rd_kafka_conf_set_dr_msg_cb(config.raw(),
