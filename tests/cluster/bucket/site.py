@@ -54,6 +54,15 @@ class Site(Moldau):
                 total += path.stat().st_size
         return total
 
+    def segments(self, topic, node):
+        """Those of partition 0, oldest first."""
+        topic_id = self("topic", "describe", topic, "-o", "json").json[0]["id"]
+        return sorted(self.home(node).glob(f"data/{topic_id}.0/*.log"))
+
+    def local_start(self, topic, *nodes):
+        """The first offset of partition 0 on any of these disks; by default on all."""
+        return min((int(path.stem) for node in nodes or self.ids for path in self.segments(topic, node)), default=0)
+
     def wait_until_off_disk(self, topic):
         wait_until(lambda: all(self.local_bytes(topic, node) <= 20_000 for node in self.processes),
                    "at most one segment is left on each disk")

@@ -25,13 +25,8 @@ def transact(producer, topic, values, *, commits):
     (producer.commit_transaction if commits else producer.abort_transaction)(TIMEOUT_SECONDS)
 
 
-def segments(site, topic, node):
-    topic_id = site("topic", "describe", topic, "-o", "json").json[0]["id"]
-    return sorted(site.home(node).glob(f"data/{topic_id}.0/*.log"))
-
-
 def wait_for_local_start(site, topic, node, offset):
-    wait_until(lambda: int(segments(site, topic, node)[0].stem) >= offset, f"{topic} is tiered up to {offset}")
+    wait_until(lambda: site.local_start(topic, node) >= offset, f"{topic} is tiered up to {offset}")
 
 
 def test_tiered_transactions_keep_their_outcome_if_an_unclean_election_loses_the_marker(store, tmp_path):
@@ -85,7 +80,7 @@ def test_a_backup_has_corrupt_batches_repaired(store, tmp_path):
         leader = site("topic", "describe", "events", "-o", "json").json[0]["partitions"][0]["leader"]
         damage = {1: (0, struct.pack(">q", 0)), 4: (200, b"?"), 7: (0, struct.pack(">q", 1 << 20))}
         for index, (position, content) in damage.items():
-            with segments(site, "events", leader)[index].open("r+b") as segment:
+            with site.segments("events", leader)[index].open("r+b") as segment:
                 segment.seek(position)
                 segment.write(content)
 

@@ -24,7 +24,7 @@ def test_transfers_balance_after_the_loss_of_all_disks(tmp_path, store):
                 site.back_up()
                 site.serve(node)
                 site.wait_until_healthy()
-            wait_until(lambda: site.local_bytes("transfers") < 100_000, "old segments have left the disks")
+            local_start = wait_until(lambda: site.local_start("transfers"), "old segments have left the disks")
             at_least = [teller.committed for teller in tellers]
             backup = site.back_up()
             bank.wait_for_more(tellers, 10)
@@ -36,7 +36,7 @@ def test_transfers_balance_after_the_loss_of_all_disks(tmp_path, store):
         site.offline("backup", "verify", backup["id"])
         site.restore("--backup", backup["id"])
         assert site("cluster", "status", "-o", "json").json["cluster"] != old_cluster
-        assert site.local_bytes("transfers") < 150_000, "of more than 300,000 bytes"
+        assert site.local_start("transfers") >= local_start, "tiered records return to the bucket"
         counts = bank.audit(site)
         for low, count, teller in zip(at_least, counts, tellers, strict=True):
             assert low <= count < teller.committed
