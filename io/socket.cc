@@ -12,7 +12,6 @@
 #include <optional>
 
 #include "base/check.h"
-#include "io/buffer_file.h"
 #include "io/connect.h"
 #include "io/errno_status.h"
 #include "io/event_loop.h"
@@ -46,7 +45,7 @@ class Outgoing : public PieceWrite {
     base::Result<uint64_t> send_buffered(int socket, const FileRange& range);
 
     base::Bytes buffer_;
-    base::View buffered_;  // the bytes still to send, of pieces_[next_] from sent_ on
+    base::View buffered_;  // the part of buffer_ still to send, of pieces_[next_] from sent_ on
 };
 
 base::Result<uint64_t> would_block_or(const char* what) {
@@ -98,8 +97,6 @@ base::Result<uint64_t> Outgoing::send_file(int socket, const FileRange& range, u
 }
 
 base::Result<uint64_t> Outgoing::send_buffered(int socket, const FileRange& range) {
-    if (const auto* file = dynamic_cast<const BufferFile*>(range.file.get()))
-        buffered_ = file->view(range.position + sent_, std::min(range.size - sent_, kTurnBytes));
     if (buffered_.empty()) {
         buffer_.resize(std::min(range.size - sent_, kBufferBytes));
         ASSIGN_OR_RETURN(size_t read, range.file->read_at(range.position + sent_, buffer_));

@@ -107,4 +107,11 @@ bool Block::add_searches(base::TimestampMs target, base::Offset start,
     return false;
 }
 
+base::Result<size_t> Block::read_at(uint64_t position, base::MutableView to) const {
+    const base::View rest = base::View(bytes_).subspan(std::min<uint64_t>(position, size()));
+    const size_t count = std::min(rest.size(), to.size());
+    std::copy_n(rest.begin(), count, to.begin());
+    return count;
+}
+
 }  // namespace tiering

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "io/buffer_file.h"
+#include "io/disk.h"
 #include "kafka/records/batch.h"
 #include "storage/log.h"
 
@@ -13,7 +13,7 @@ namespace tiering {
 
 /// Whole record batches, and every aborted transaction that overlaps them, so that read_committed
 /// needs no second download. Clients get its batches as slices of a read-only file in memory.
-class Block final : public io::BufferFile, public std::enable_shared_from_this<Block> {
+class Block final : public io::File, public std::enable_shared_from_this<Block> {
   public:
     /// Completes a block whose batches are at the end of `object`.
     static void append_trailer(base::Bytes& object, std::span<const storage::AbortedTransaction>);
@@ -34,8 +34,13 @@ class Block final : public io::BufferFile, public std::enable_shared_from_this<B
     bool add_searches(base::TimestampMs target, base::Offset start,
                       storage::PostponedSearches&) const;
 
-    base::View bytes() const override { return bytes_; }
+    base::Result<size_t> read_at(uint64_t position, base::MutableView to) const override;
+    uint64_t size() const override { return bytes_.size(); }
     const std::string& path() const override { return key_; }
+    base::Status append(std::span<const base::View>) override { return read_only(); }
+    base::Status write_at(uint64_t, base::View) override { return read_only(); }
+    base::Status sync() override { return read_only(); }
+    base::Status truncate(uint64_t) override { return read_only(); }
 
   private:
     struct Batch {
@@ -45,6 +50,7 @@ class Block final : public io::BufferFile, public std::enable_shared_from_this<B
     };
     using Batches = std::vector<Batch>;
 
+    base::Status read_only() const { return base::precondition(key_ + " is read-only"); }
     base::Status take_trailer();
     Batches::const_iterator batch_with(base::Offset) const;
     kafka::BatchView view_of(const Batch&) const;
