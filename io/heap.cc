@@ -17,4 +17,11 @@ Pages::~Pages() { ::munmap(data_, bytes_); }
 
 void return_free_heap() { malloc_trim(0); }
 
+void limit_free_heap() {
+    // Enough to reuse the buffer of a full-sized request.
+    mallopt(M_TRIM_THRESHOLD, 2 << 20);
+    // Otherwise this would now stay at 128 KiB, and each batch would be mapped and unmapped.
+    mallopt(M_MMAP_THRESHOLD, 8 << 20);
+}
+
 }  // namespace io

@@ -25,4 +25,8 @@ class Pages {
 /// pool of blocking work.
 void return_free_heap();
 
+/// Limits the free memory at the end of each thread's heap, which return_free_heap() can't reach.
+/// By default that grows to twice the largest block that the process has ever freed.
+void limit_free_heap();
+
 }  // namespace io

@@ -3,6 +3,7 @@
 #include <fstream>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "gtest/gtest.h"
@@ -35,6 +36,16 @@ TEST(ReturnFreeHeap, LowersWhatIsResident) {
     return_free_heap();
     EXPECT_LT(resident_kib() + (blocks * block_bytes >> 11), before);
     EXPECT_EQ(last->size(), block_bytes);
+}
+
+TEST(LimitFreeHeap, AThreadDoesNotKeepALargeBlock) {
+    constexpr size_t bytes = 6 << 20;
+    limit_free_heap();
+    const size_t before = resident_kib();
+    std::thread([] {
+        for (int i = 0; i < 2; ++i) EXPECT_EQ(std::string(bytes, 'x').back(), 'x');
+    }).join();
+    EXPECT_LT(resident_kib(), before + (bytes >> 11));
 }
 
 TEST(Pages, AreTakenAsTheyAreUsedAndGivenBackAtOnce) {

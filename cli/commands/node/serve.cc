@@ -17,6 +17,7 @@
 #include "cli/terminal/signals.h"
 #include "config/listener_options.h"
 #include "io/descriptors.h"
+#include "io/heap.h"
 #include "io/host.h"
 #include "io/watchdog.h"
 
@@ -164,6 +165,7 @@ base::Status Serve::run() const {
         if (!signal) signal = signals.wait(std::chrono::milliseconds(0));
         return signal.has_value();
     };
+    io::limit_free_heap();
     auto started = broker::Node::start(settings, stopping, watchdog.get());
     if (absl::IsCancelled(started.status())) {
         spdlog::info("{} (signal {})", base::message(started.status()), *signal);
