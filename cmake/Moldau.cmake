@@ -47,7 +47,7 @@ if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     add_compile_options(-fsigned-char)
 endif()
 
-set(MOLDAU_SANITIZE "" CACHE STRING "address or thread: build everything with that sanitizer")
+set(MOLDAU_SANITIZE "" CACHE STRING "address, thread or fuzzer: build everything with that sanitizer")
 if(MOLDAU_SANITIZE STREQUAL "address")
     # Of what is undefined, that which the address sanitizer doesn't find by itself: the checks of each
     # pointer would double the time to compile.
@@ -60,6 +60,10 @@ elseif(MOLDAU_SANITIZE STREQUAL "thread")
     add_compile_options(-fsanitize=thread -g1)
     add_compile_definitions(MOLDAU_SANITIZE_THREAD)
     add_link_options(-fsanitize=thread)
+elseif(MOLDAU_SANITIZE STREQUAL "fuzzer")
+    add_compile_options(-fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=undefined -g1)
+    add_compile_definitions(MOLDAU_SANITIZE_ADDRESS)
+    add_link_options(-fsanitize=fuzzer-no-link,address,undefined)
 endif()
 
 # Headers that most files include are parsed once, which saves a third of the time that a file takes to

@@ -11,8 +11,7 @@ if ! [[ $seconds =~ ^[0-9]+$ ]]; then
 fi
 printf '==> [%3ds] building the fuzz targets\n' "$SECONDS"
 mkdir -p build/fuzz
-if ! CXX=clang++-16 cmake -S . -B build/fuzz -G Ninja -DCMAKE_BUILD_TYPE=RelWithDebInfo \
-    -DCMAKE_CXX_COMPILER_LAUNCHER=ccache -DMOLDAU_DEVELOPMENT=ON -DMOLDAU_FUZZ=ON >build/fuzz/configure.log 2>&1; then
+if ! cmake --preset asan -B build/fuzz -DMOLDAU_SANITIZE=fuzzer >build/fuzz/configure.log 2>&1; then
     cat build/fuzz/configure.log
     exit 1
 fi

@@ -1,8 +1,5 @@
 foreach(name segment index producer_snapshot checkpoint)
-    moldau_fuzz(fuzz_${name}
-        SOURCES fuzz_${name}.cc storage_fuzz.cc ../store/memory_store.cc
-                ../../io/disk.cc ../../io/memory_disk.cc ../../io/memory_tree.cc ../../io/volatile_bytes.cc
-        INSTRUMENT storage cleaner_core)
+    moldau_fuzz(fuzz_${name} SOURCES fuzz_${name}.cc storage_fuzz.cc DEPS storage)
 endforeach()
 
 # The corpus is replayed in every test run, with any compiler.
