@@ -63,7 +63,12 @@ std::optional<std::string> parse_password(const Fields& in) {
     if (const auto file = in.path("passwordFile")) {
         if (in.has("passwordEnv")) in.reject("", "give passwordFile or passwordEnv, not both");
         const auto password = read_password(*file, "");
-        if (in.check("passwordFile", password.status())) return *password;
+        // Not quoted: it may be the password instead of a path.
+        if (absl::IsNotFound(password.status()))
+            in.reject("passwordFile",
+                      "the file that passwordFile names is missing or unreadable; its path is "
+                      "relative to this file");
+        else if (in.check("passwordFile", password.status())) return *password;
     } else if (const auto variable = in.text("passwordEnv")) {
         const char* value = std::getenv(variable->c_str());
         const std::string_view password = base::trimmed(value != nullptr ? value : "");

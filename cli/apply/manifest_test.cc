@@ -80,7 +80,8 @@ TEST(ManifestTest, MistakesAreNamed) {
 TEST(ManifestTest, ErrorsDoNotQuoteAMisplacedPassword) {
     for (const std::string field :
          {"password: hunter2", "password:hunter2", "password=hunter2", "pasword: hunter2",
-          "passwordEnv: hunter2", "password: *hunter2", "password: !hunter2 "}) {
+          "passwordEnv: hunter2", "passwordFile: hunter2", "password: *hunter2",
+          "password: !hunter2 "}) {
         const std::string error = problems_of("users: [{name: a, " + field + "}]");
         EXPECT_TRUE(error.starts_with("f:1: ") && error.find("hunter2") == std::string::npos)
             << error;

@@ -163,10 +163,7 @@ base::Result<Context> read_context(Session& session, const Manifest& manifest,
     ASSIGN_OR_RETURN(const bool sees_settings,
                      session.retry(has_cluster_right, rights::Operation::describe_configs));
     if (sees_settings) {
-        const auto settings = session.retry(authorizer_settings);
-        // Apache Kafka hides the value of super.users, so it doesn't parse.
-        if (settings.ok()) out.authorizer = *settings;
-        else if (!absl::IsInvalidArgument(settings.status())) return settings.status();
+        ASSIGN_OR_RETURN(out.authorizer, session.retry(authorizer_settings));
     }
     RETURN_IF_ERROR(verify_passwords(session, access, manifest, state, out));
     return out;

@@ -133,7 +133,7 @@ base::Status remove_exact_acls(KafkaClient& client, const std::vector<Acl>& acls
     return request_acl_deletion(client, filters).status();
 }
 
-base::Result<rights::Authorizer::Settings> authorizer_settings(KafkaClient& client) {
+base::Result<std::optional<rights::Authorizer::Settings>> authorizer_settings(KafkaClient& client) {
     ASSIGN_OR_RETURN(const auto cluster, describe_cluster(client));
     ASSIGN_OR_RETURN(Connection * connection, client.any());
     const std::vector<std::string> names{"super.users", "allow.everyone.if.no.acl.found"};
@@ -147,6 +147,7 @@ base::Result<rights::Authorizer::Settings> authorizer_settings(KafkaClient& clie
     RETURN_IF_ERROR(configs.status());
     rights::Authorizer::Settings out;
     for (const Config& config : *configs) {
+        if (config.value == kHiddenValue) return std::nullopt;
         if (config.name == "allow.everyone.if.no.acl.found")
             out.allow_if_no_acl = config.value == "true";
         if (config.name != "super.users") continue;

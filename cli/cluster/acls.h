@@ -30,8 +30,8 @@ base::Result<std::vector<rights::Acl>> remove_acls(KafkaClient& client,
 /// Removes these ACLs in one request.
 base::Status remove_exact_acls(KafkaClient& client, const std::vector<rights::Acl>& acls);
 
-/// Needs DESCRIBE_CONFIGS on the cluster.
-base::Result<rights::Authorizer::Settings> authorizer_settings(KafkaClient& client);
+/// Needs DESCRIBE_CONFIGS on the cluster. Nullopt: the broker hides them, as Apache Kafka does.
+base::Result<std::optional<rights::Authorizer::Settings>> authorizer_settings(KafkaClient& client);
 /// Whether the client's user has this right. Unlike an attempt, it leaves no denial in the audit
 /// trail.
 base::Result<bool> has_cluster_right(KafkaClient& client, rights::Operation);

@@ -69,7 +69,7 @@ base::Result<std::vector<Config>> describe_configs(
                 "can't read the configuration of " + owner_text(what, result.resource_name));
         for (const auto& c : result.configs) {
             out.push_back({result.resource_name, c.name,
-                           c.is_sensitive ? "(hidden)" : c.value.value_or(""),
+                           c.is_sensitive ? kHiddenValue : c.value.value_or(""),
                            source_text(c.config_source), c.config_source == default_source});
             for (const auto& s : c.synonyms)
                 out.back().synonyms.push_back(

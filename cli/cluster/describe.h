@@ -20,6 +20,9 @@ enum class ConfigOf : int8_t { topic = 2, broker = 4, group = 32 };
 /// "'orders'", "broker 1", "the cluster", "group 'billing'"
 std::string owner_text(ConfigOf what, const std::string& owner);
 
+/// Replaces the value of a sensitive option.
+constexpr const char* kHiddenValue = "(hidden)";
+
 /// An option with the value that is in force.
 struct Config {
     std::string owner;  // the topic, broker or group

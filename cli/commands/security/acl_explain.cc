@@ -42,8 +42,13 @@ struct AclExplain {
         ASSIGN_OR_RETURN(const auto settings,
                          client.retry([&] { return authorizer_settings(client); }));
         ASSIGN_OR_RETURN(auto acls, client.retry([&] { return find_acls(client, {}); }));
+        if (!settings)
+            print_warning(
+                "this considers only ACLs: the broker hides super.users and "
+                "allow.everyone.if.no.acl.found, which may allow more");
         const rights::Authorizer authorizer(
-            settings, std::make_shared<const rights::Acls>(rights::Acls{}.with(std::move(acls))));
+            settings.value_or(rights::Authorizer::Settings{}),
+            std::make_shared<const rights::Acls>(rights::Acls{}.with(std::move(acls))));
         const std::string subject = acl_principal(principal);
         const auto memberships = groups();
         const auto decision =

@@ -37,6 +37,7 @@ def test_old_passwords_work_with_the_same_rights(tmp_path: pathlib.Path) -> None
             kafka("user", "create", user, stdin="outdated\n")
         kafka("acl", "allow", "ann", "--operation", "read", "--topic", "*")
         kafka("acl", "deny", "ann", "--operation", "all", "--topic", "den", "--resource-pattern-type", "prefixed")
+        assert "hides super.users" in kafka("acl", "explain", "ann", "read", "--topic", "allowed").err
         kafka("quota", "set", "--user", "ann", "consumer_byte_rate=1000000")
         kafka("quota", "set", "--default", "client-id", "request_percentage=250.5")
         log = next(kafka.home(0).rglob("__cluster_metadata-0"))
