@@ -13,7 +13,7 @@ namespace backup {
 /// Waits between attempts. An error ends them.
 using Sleep = std::function<base::Status(std::chrono::milliseconds)>;
 
-/// A bucket with blocking calls, which are retried while the store is unavailable, for about six
+/// A bucket with blocking calls, which are retried while the store is unavailable, for a few
 /// seconds. Callable from any thread but a shard. Errors name the object.
 class Objects {
   public:

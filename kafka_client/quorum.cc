@@ -55,6 +55,13 @@ bool is_unheard(const Quorum& quorum, const Quorum::Replica& member) {
            leader->last_caught_up_timestamp - member.last_fetch_timestamp > max_silence_ms;
 }
 
+std::vector<int32_t> unheard_voters(const Quorum& quorum) {
+    std::vector<int32_t> out;
+    for (const auto& r : quorum.voters)
+        if (is_unheard(quorum, r)) out.push_back(r.replica_id);
+    return out;
+}
+
 kafka::DescribeQuorumRequest quorum_request() {
     return {
         .topics = {{.topic_name = "__cluster_metadata", .partitions = {{.partition_index = 0}}}}};

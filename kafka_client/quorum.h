@@ -37,6 +37,7 @@ QuorumRow row_of(const Quorum&, const Quorum::Replica&, const char* role);
 std::vector<QuorumRow> rows_of(const Quorum&);
 /// Whether the member has been silent for longer than any pause of a healthy controller.
 bool is_unheard(const Quorum&, const Quorum::Replica& member);
+std::vector<int32_t> unheard_voters(const Quorum&);
 
 kafka::DescribeQuorumRequest quorum_request();
 /// Fails with a response_error(), or with kInternal if the response lacks the quorum.

@@ -10,6 +10,7 @@
 #include "io/host.h"
 #include "kafka/group_description.h"
 #include "kafka/messages/list_partition_reassignments.h"
+#include "kafka_client/quorum.h"
 #include "metadata/broker_flags.h"
 #include "metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
@@ -194,6 +195,9 @@ void add_node_problems(const base::Result<NodeProblems>& nodes, Problems& out) {
     if (!nodes.ok())
         return out.note("The controller has not reported on the nodes' disks, clocks and options.",
                         base::message(nodes.status()), "");
+    for (const int32_t id : nodes->unheard_controllers)
+        out.warn(fmt::format("Controller {} has no contact with the active controller.", id),
+                 "Check its log, and the network between them.", "controllers");
     for (const auto& one : nodes->degradations)
         out.warn(fmt::format("Node {} is degraded: {}.", one.node_id, one.message), one.advice(),
                  "");
@@ -213,6 +217,20 @@ base::Result<NodeProblems> read_node_problems(
         return base::unavailable(error_text(response.error_code, response.error_message));
     return NodeProblems{response.overview.clock_problems, response.overview.config_warnings,
                         response.overview.degradations, response.overview.blocked_queues};
+}
+
+void add_unheard_controllers(const Session& session, NodeProblems nodes,
+                             base::Function<void(base::Result<NodeProblems>)> done) {
+    auto read =
+        [nodes = std::move(nodes)](
+            const kafka::DescribeQuorumResponse& response) mutable -> base::Result<NodeProblems> {
+        ASSIGN_OR_RETURN(const auto quorum, kafka_client::read_quorum(response));
+        nodes.unheard_controllers = unheard_voters(quorum);
+        return std::move(nodes);
+    };
+    session.send<kafka::DescribeQuorumResponse>(kafka_client::quorum_request(),
+                                                kafka::DescribeQuorumRequest::api.versions.to,
+                                                std::move(read), std::move(done));
 }
 
 Json problems(const Image& image, const Totals& totals, const ControllerContact& contact,
@@ -304,8 +322,12 @@ void request_node_problems(const Session& session,
     request.timeout_ms = kNodeProblemsTimeoutMs;
     request.topics.emplace();  // no rows are needed
     request.overview = true;
-    session.send<kafka::ListPartitionReassignmentsResponse>(request, Request::api.versions.to,
-                                                            read_node_problems, std::move(done));
+    session.send<kafka::ListPartitionReassignmentsResponse>(
+        request, Request::api.versions.to, read_node_problems,
+        [session, done = std::move(done)](base::Result<NodeProblems> nodes) mutable {
+            if (!nodes.ok()) return done(std::move(nodes));
+            add_unheard_controllers(session, *std::move(nodes), std::move(done));
+        });
 }
 
 http::Response overview(const Image& image, const config::Configs& static_configs,

@@ -30,6 +30,7 @@ struct NodeProblems {
     std::vector<std::string> configs;
     std::vector<kafka::Degradation> degradations;
     std::vector<kafka::BlockedQueue> blocked_queues;
+    std::vector<int32_t> unheard_controllers = {};
 };
 
 /// Requests them from the active controller.

@@ -1,8 +1,7 @@
 #include "broker/tiering/bucket_setup.h"
 
-#include <future>
-
 #include <cstdlib>
+#include <future>
 #include <utility>
 
 #include "base/text_file.h"

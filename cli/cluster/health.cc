@@ -62,7 +62,7 @@ void count_brokers(const Survey& survey, Health& out) {
     if (!best->quorum) return;
     out.controller = best->quorum->leader_id;
     out.epoch = best->quorum->leader_epoch;
-    out.unheard = unheard(*best->quorum);
+    out.unheard = unheard_voters(*best->quorum);
 }
 
 /// Metadata also lists every replica of a broker that is out of service as offline.
@@ -158,6 +158,17 @@ std::vector<std::string> topics_out_of_sync(const kafka::MetadataResponse& metad
         if (topic.name && std::ranges::any_of(topic.partitions, out_of_sync))
             out.push_back(*topic.name);
     return out;
+}
+
+void drop_unfinished_replicas(ClusterOverview& overview) {
+    for (auto& topic : overview.metadata.topics)
+        for (Partition& p : topic.partitions) {
+            const std::string name = topic.name.value_or("");
+            const auto adding = overview.adding.find({name, p.partition_index});
+            if (adding == overview.adding.end() || below(p, overview.min_isr[name])) continue;
+            if (p.isr_nodes.size() + adding->second.size() >= p.replica_nodes.size())
+                p.replica_nodes = p.isr_nodes;
+        }
 }
 
 Health health_of(const Survey& survey, const base::Result<kafka::MetadataResponse>& metadata,

@@ -8,6 +8,7 @@
 
 #include "cli/cluster/balance.h"
 #include "cli/cluster/describe.h"
+#include "cli/cluster/overview.h"
 #include "cli/cluster/survey.h"
 #include "kafka/backup_status.h"
 #include "kafka/messages/blocked_queue.h"
@@ -80,6 +81,10 @@ struct Health {
 
 /// Topics some of whose replicas are not in sync: whose min.insync.replicas matters.
 std::vector<std::string> topics_out_of_sync(const kafka::MetadataResponse&);
+
+/// A replica that a move is adding need not be in sync, as in kafka-topics, unless acks=all
+/// waits for it.
+void drop_unfinished_replicas(ClusterOverview&);
 
 /// min.insync.replicas of those topics at least.
 /// Brokers that know no quorum at all say in Metadata who the controller is.

@@ -12,6 +12,8 @@ namespace cli {
 
 namespace {
 
+using Reassignments = kafka::ListPartitionReassignmentsResponse;
+
 kafka::MetadataResponse::MetadataResponseTopic as_metadata(kafka::Overview::Topic topic) {
     kafka::MetadataResponse::MetadataResponseTopic out{.name = std::move(topic.name),
                                                        .is_internal = topic.is_internal};
@@ -24,25 +26,24 @@ kafka::MetadataResponse::MetadataResponseTopic as_metadata(kafka::Overview::Topi
     return out;
 }
 
-base::Result<kafka::Overview> request_overview(KafkaClient& client, bool must_be_complete) {
+base::Result<Reassignments> request_overview(KafkaClient& client, bool must_be_complete) {
     ASSIGN_OR_RETURN(const Connection* broker, client.any());
-    if (!broker->serves(kafka::ApiKey::list_partition_reassignments)) return kafka::Overview{};
+    if (!broker->serves(kafka::ApiKey::list_partition_reassignments)) return Reassignments{};
     kafka::ListPartitionReassignmentsRequest request;
     request.timeout_ms = client.request_timeout_ms();
-    request.topics.emplace();  // no rows are needed
+    request.topics.reset();
     request.overview = true;
-    ASSIGN_OR_RETURN(auto response,
-                     client.call<kafka::ListPartitionReassignmentsResponse>(request));
+    ASSIGN_OR_RETURN(auto response, client.call<Reassignments>(request));
     if (response.error_code == kafka::ErrorCode::cluster_authorization_failed &&
         !must_be_complete) {
         static std::once_flag warned;
         std::call_once(
             warned, print_warning,
             "without DESCRIBE on the cluster, this covers only the topics that you may describe");
-        return kafka::Overview{};
+        return Reassignments{};
     }
     RETURN_IF_ERROR(check_error(response, "can't get the partitions from the controller"));
-    return std::move(response.overview);
+    return response;
 }
 
 }  // namespace
@@ -55,12 +56,16 @@ base::Status ClusterOverview::load_min_isr(KafkaClient& client,
 }
 
 base::Result<ClusterOverview> cluster_overview(KafkaClient& client, bool must_be_complete) {
-    ASSIGN_OR_RETURN(auto overview, request_overview(client, must_be_complete));
+    ASSIGN_OR_RETURN(auto response, request_overview(client, must_be_complete));
+    kafka::Overview& overview = response.overview;
     ClusterOverview out{.from_controller = overview.present,
                         .config_warnings = std::move(overview.config_warnings),
                         .clock_problems = std::move(overview.clock_problems),
                         .degradations = std::move(overview.degradations),
                         .blocked_queues = std::move(overview.blocked_queues)};
+    for (auto& topic : response.topics)
+        for (auto& p : topic.partitions)
+            out.adding[{topic.name, p.partition_index}] = std::move(p.adding_replicas);
     const auto only_brokers = std::optional(std::vector<std::string>{});
     ASSIGN_OR_RETURN(out.metadata, client.metadata(overview.present ? only_brokers : std::nullopt));
     for (auto& topic : overview.topics) {

@@ -1,5 +1,7 @@
 #pragma once
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cli/cluster/describe.h"
@@ -21,6 +23,8 @@ struct ClusterOverview {
     std::vector<std::string> clock_problems = {};
     std::vector<kafka::Degradation> degradations = {};
     std::vector<kafka::BlockedQueue> blocked_queues = {};
+    /// The replicas that moves are adding, by topic and partition.
+    std::map<std::pair<std::string, int32_t>, std::vector<int32_t>> adding = {};
 
     /// Makes sure that `min_isr` has these topics.
     base::Status load_min_isr(KafkaClient&, const std::vector<std::string>& topics);

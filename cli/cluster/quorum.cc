@@ -15,13 +15,6 @@ Json or_null(const std::optional<int64_t>& value) { return value ? Json(*value) 
 
 }  // namespace
 
-std::vector<int32_t> unheard(const Quorum& quorum) {
-    std::vector<int32_t> out;
-    for (const auto& r : quorum.voters)
-        if (is_unheard(quorum, r)) out.push_back(r.replica_id);
-    return out;
-}
-
 std::vector<int32_t> responsive_observers(const Quorum& quorum) {
     std::vector<int32_t> out;
     for (const auto& r : quorum.observers)

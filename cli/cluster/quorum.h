@@ -14,9 +14,7 @@ namespace cli {
 using kafka_client::Quorum;
 using kafka_client::QuorumRow;
 
-/// Voters that the leader has not heard for longer than any pause of a controller that is well.
-std::vector<int32_t> unheard(const Quorum&);
-/// Observers that the leader has heard within that time.
+/// Observers that the leader has heard recently.
 std::vector<int32_t> responsive_observers(const Quorum&);
 
 Table table_of(const std::vector<QuorumRow>&);

@@ -118,7 +118,7 @@ base::Result<size_t> ExternalCluster::count_voters_if_healthy() const {
     const auto quorum = client.retry([&] { return cli::describe_quorum(client); });
     if (absl::IsFailedPrecondition(quorum.status())) return 0;
     RETURN_IF_ERROR(quorum.status());
-    const std::vector<int32_t> silent = cli::unheard(*quorum);
+    const std::vector<int32_t> silent = kafka_client::unheard_voters(*quorum);
     if (!silent.empty())
         return base::precondition("the active controller does not hear controller " +
                                   cli::joined(silent));

@@ -69,6 +69,7 @@ struct ClusterStatus {
     static Health assess(const Survey& survey, base::Result<ClusterOverview> overview,
                          const BalanceStatus& balance) {
         if (!overview.ok()) return health_of(survey, overview.status(), {}, balance);
+        drop_unfinished_replicas(*overview);
         Health health =
             health_of(survey, std::move(overview->metadata), overview->min_isr, balance);
         health.config_warnings = std::move(overview->config_warnings);

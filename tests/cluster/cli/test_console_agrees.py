@@ -1,12 +1,14 @@
-"""The console and the commands report the same offsets, lag, search results and controllers."""
+"""The console and the commands report the same offsets, lag, search results, controllers and health."""
 
 import json
+import secrets
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 
 from tests.harness.local import Cluster
+from tests.harness.waiting import wait_until
 from tests.support.link import commit
 from tests.support.web import get_json
 
@@ -80,3 +82,27 @@ def test_controllers(shop: Cluster) -> None:
     shown = get_json(shop, "/console/api/controllers")["members"]
     assert columns(shown, "node", "address", "behind") == columns(printed, "node", "address", "lag")
     assert columns(shown, "responding") == [[True]]
+
+
+def console_warnings(cluster: Cluster) -> list[str]:
+    problems = get_json(cluster, "/console/api/overview")["problems"]
+    return [problem["what"] for problem in problems if problem["level"] != "info"]
+
+
+def test_a_replica_that_a_move_adds_is_not_a_problem(cluster: Cluster) -> None:
+    cluster.start("--brokers", 3, "--set=balancer.enable=false")
+    cluster("topic", "create", "large", "-p", 1, "-r", 2)
+    cluster.produce("large", [secrets.token_hex(50_000) for _ in range(100)])
+    cluster.run("partition", "move", "large:0", "--to", "0,1,2", "--throttle", 1, "--within", 1)
+    assert cluster("cluster", "status", "-o", "json").json["under_replicated"] == 0
+    assert console_warnings(cluster) == []
+    [moving] = cluster("topic", "describe", "large", "-o", "json").json[0]["partitions"]
+    assert (len(moving["replicas"]), len(moving["isr"])) == (3, 2)
+
+
+def test_a_silent_controller(cluster: Cluster) -> None:
+    cluster.start("--brokers", 3)
+    cluster.local("kill", 2)
+    wait_until(lambda: "Controller 2 has no contact with the active controller." in console_warnings(cluster),
+               "the console's warning")
+    assert cluster.run("cluster", "status", "-o", "json").json["unheard_controllers"] == [2]
