@@ -85,7 +85,11 @@ base::Result<std::unique_ptr<ExternalCluster>> ExternalCluster::find(Options opt
 
 base::Status ExternalCluster::reach_all() const {
     for (const Watch::Broker& broker : brokers_) {
+        // A busy machine delays a handshake, and a stale NAT entry swallows a whole connection.
+        const auto deadline = options_.clients.deadline();
         base::Status reached = reach(broker);
+        while (absl::IsDeadlineExceeded(reached) && Clock::now() < deadline)
+            reached = reach(broker);
         if (absl::IsCancelled(reached)) return reached;
         if (!reached.ok())
             return base::precondition("broker " + std::to_string(broker.node_id) +

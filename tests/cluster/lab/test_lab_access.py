@@ -72,6 +72,17 @@ def test_clients_use_a_renewed_token(issued, tmp_path):
         cluster.close()
 
 
+def test_one_silent_connection_does_not_make_a_broker_unreachable(cluster, tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        server.settimeout(TIMEOUT_SECONDS)
+        cluster.start("--set", f"advertised.listeners=PLAINTEXT://127.0.0.1:{server.getsockname()[1]}")
+        with subprocess.Popen([BINARY, "lab", "run", "--against", cluster.address(), "--report", tmp_path / "report"],
+                              env=environment(), stderr=subprocess.PIPE, text=True) as lab, server.accept()[0]:
+            with server.accept()[0] as second:
+                second.shutdown(socket.SHUT_WR)
+                assert "closed the connection" in lab.communicate(timeout=TIMEOUT_SECONDS)[1]
+
+
 @pytest.mark.parametrize("command, end, code", [
     (["run", "--report", "report", "--against"], signal.SIGINT, USAGE),
     (["load", "--topics", "t", "--history", "seen", "--patience-seconds", "5", "-b"], signal.SIGTERM,
