@@ -102,6 +102,10 @@ Table::Decision Table::decide(base::TimestampMs now, const Stored* current,
                   .start_offset = request.start_offset,
                   .delivery_complete_count = request.delivery_complete_count,
                   .batches = merge({}, request.batches, request.start_offset)};
+    // The count of a late write includes records that the start offset has passed since.
+    if (request.start_offset != kNoStartOffset &&
+        request.start_offset < current->state.start_offset)
+        update.delivery_complete_count = current->state.delivery_complete_count;
     // Each batch of the update may split a stored one in two.
     const size_t max_batches = current->state.batches.size() + 2 * update.batches.size();
     if (current->updates < config_.updates_per_snapshot && max_batches <= config_.max_state_batches)

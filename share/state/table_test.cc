@@ -83,8 +83,18 @@ TEST_F(StateTableTest, WritesAreMergedAndTheStartOffsetNeverFalls) {
     open(key);
     call(WriteRequest{key, 1, 5, 12, 2, {{14, 15, accepted, 1}}});
     call(WriteRequest{key, 1, 5, 10, 3, {{10, 10, accepted, 1}, {16, 16, accepted, 1}}});
-    EXPECT_EQ(call(ReadRequest{key, -1}).state, (State{{1, 5, 12, 3}, {{14, 16, accepted, 1}}}));
-    EXPECT_EQ(call(SummaryRequest{key}).state, (State{{1, 5, 12, 3}, {}}));
+    EXPECT_EQ(call(ReadRequest{key, -1}).state, (State{{1, 5, 12, 2}, {{14, 16, accepted, 1}}}));
+    EXPECT_EQ(call(SummaryRequest{key}).state, (State{{1, 5, 12, 2}, {}}));
+}
+
+TEST_F(StateTableTest, ConcurrentWritesDoNotCountARecordTwice) {
+    open(key);
+    call(WriteRequest{key, 1, 5, 10, 9, {{11, 19, accepted, 1}}});
+    submit(WriteRequest{key, 1, 5, 20, 0, {}});  // completes offset 10
+    submit(WriteRequest{key, 1, 5, 10, 9, {{20, 20, DeliveryState::available, 1}}});
+    commit_all();
+    EXPECT_EQ(call(SummaryRequest{key}).state, (State{{1, 5, 20, 0}, {}}));
+    EXPECT_EQ(replayed(key), *table.find(key));
 }
 
 TEST_F(StateTableTest, ReadFencesOlderLeadersDurably) {
