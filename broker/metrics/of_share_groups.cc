@@ -48,7 +48,8 @@ Section of_share_groups() {
         {
             {"moldau_share_acquired_records_total", Kind::counter, "records", group,
              "Records delivered to members, from the partitions that this broker leads. In these "
-             "counters, groups beyond the first 1,000 of a shard have an empty name.",
+             "counters, groups beyond the first 1,000 of a shard have an empty name, and a group's "
+             "series end five minutes after its last moldau_share_lag.",
              add_delivery_count<&Counts::acquired>},
             {"moldau_share_redelivered_records_total", Kind::counter, "records", group,
              "Deliveries of records after their first.", add_delivery_count<&Counts::redelivered>},

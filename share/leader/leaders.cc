@@ -152,11 +152,16 @@ void Leaders::schedule_maintenance(Local& local) {
 void Leaders::maintain(Local& local) {
     local.timer.reset();
     for (const SessionView& ended : local.sessions.expire(local.shard.now())) release(ended);
-    for (const auto& [key, served] : local.partitions) served->maintain();
+    for (const auto& [key, served] : local.partitions) {
+        served->maintain();
+        local.counts.keep(key.group);
+    }
+    const bool has_counts = local.counts.expire(local.shard.now());
     absl::erase_if(local.partitions, [](const auto& entry) { return entry.second->replaceable(); });
     remove_applied(local.moves);
     report_blocked(local);
-    if (!local.partitions.empty() || !local.moves.empty() || local.sessions.size() > 0)
+    if (has_counts || !local.partitions.empty() || !local.moves.empty() ||
+        local.sessions.size() > 0)
         schedule_maintenance(local);
 }
 
@@ -174,7 +179,7 @@ void Leaders::report_blocked(Local& local) {
 
 LeaderStats Leaders::stats(const io::Shard& shard, size_t max_lags) const {
     const Local& local = *locals_[shard.index()];
-    LeaderStats stats{local.counts.groups, {}, local.sessions.size()};
+    LeaderStats stats{local.counts.all(), {}, local.sessions.size()};
     for (const BlockedPartition& one : local.blocked) ++stats.blocked[{one.key.group, one.error}];
     for (const auto& [key, served] : local.partitions) {
         if (stats.lags.size() == max_lags) break;

@@ -362,6 +362,16 @@ TEST_F(ShareLeaders, AnIdlePartitionIsUnloadedOnceItHasNoLag) {
     EXPECT_THAT(leaders.stats(shards.at(0), 10).lags, testing::IsEmpty());
 }
 
+TEST_F(ShareLeaders, TheCountsOfAGroupExpireAfterItsLastPartition) {
+    append({"0"});
+    fetch("a");
+    acknowledge("a", {0, 0, accept});
+    pass(ServedPartition::idle_timeout_ms + GroupCounts::retention_ms / 2);
+    EXPECT_EQ(leaders.stats(shards.at(0), 0).counts.at("g").accepted, 1);
+    pass(GroupCounts::retention_ms);
+    EXPECT_THAT(leaders.stats(shards.at(0), 0).counts, testing::IsEmpty());
+}
+
 TEST_F(ShareLeaders, DeadLettersHaveKafkasHeaders) {
     environment.group_settings.dead_letter_topic = "dlq.orders";
     append({"0", "1"});

@@ -11,6 +11,7 @@
 #include "io/shard.h"
 #include "share/leader/batch_reader.h"
 #include "share/leader/environment.h"
+#include "share/leader/group_counts.h"
 #include "share/leader/waiter.h"
 #include "share/partition/share_partition.h"
 #include "share/state_client.h"
@@ -20,17 +21,6 @@ class Partitions;
 }
 
 namespace share {
-
-/// The delivery counts of each group on one shard. Clients choose the names, so groups beyond
-/// `max_groups` share the empty name.
-struct GroupCounts {
-    static constexpr size_t max_groups = 1000;
-    std::map<std::string, DeliveryCounts> groups;
-
-    DeliveryCounts& of(const std::string& group) {
-        return groups[groups.size() < max_groups || groups.contains(group) ? group : ""];
-    }
-};
 
 kafka::Error not_the_leader();
 
