@@ -17,6 +17,8 @@ struct PartitionLag {
     std::optional<int64_t> lag{};
     std::string error{};
     std::string blocked_by{};  // of a share group; empty: nothing
+
+    bool has_deleted_unread() const { return committed && range && *committed < range->start; }
 };
 
 struct GroupLag {

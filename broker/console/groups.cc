@@ -103,6 +103,7 @@ Json group_partitions_json(const GroupProgress& group, const kafka_client::Group
                        {"committed", or_null(row.committed)},
                        {"end", row.range ? Json(row.range->end) : Json()},
                        {"lag", row.lag ? Json(std::max<int64_t>(0, *row.lag)) : Json()},
+                       {"deleted_unread", row.has_deleted_unread()},
                        {"member", members.empty() || group.is_shared() ? "" : members.back()},
                        {"member_count", members.size()},
                        {"blocked_by", row.blocked_by.empty() ? Json() : Json(row.blocked_by)},

@@ -142,7 +142,7 @@ void print_group(const kafka::GroupDescription& group, const GroupLag& lag) {
     print_blocked_partitions(group, lag);
     PartitionErrors missed;
     for (const auto& [partition, row] : lag.partitions)
-        if (row.committed && row.range && *row.committed < row.range->start)
+        if (row.has_deleted_unread())
             missed[partition] = "the lag includes messages that were deleted unread";
     if (!missed.empty()) print_warning(errors_text(missed));
 }

@@ -30,8 +30,9 @@ function whatBlocks({ partitions }) {
   });
 }
 
-function partitionLag({ committed, end, lag: behind, error }) {
+function partitionLag({ committed, end, lag: behind, error, deleted_unread: deleted }) {
   if (error) return badge("bad", `unknown: ${error}`);
+  if (deleted) return badge("warn", `${number(behind)}, some deleted unread`);
   return committed > end ? badge("warn", "past the end") : number(behind);
 }
 

@@ -61,6 +61,17 @@ def test_lag_of_a_share_group_with_an_unread_partition(shop: Cluster) -> None:
     assert agreed_lag(shop, "queue") == (3, False)
 
 
+def test_records_that_were_deleted_unread(shop: Cluster) -> None:
+    shop("topic", "create", "missed", "-p", 1)
+    shop.produce("missed", ["a"])
+    shop("group", "seek", "late", "missed", "--to", "beginning")
+    for is_deleted in (False, True):
+        shown = get_json(shop, "/console/api/group?group=late")
+        assert columns(shown["partitions"], "deleted_unread") == [[is_deleted]]
+        assert ("deleted unread" in shop("group", "describe", "late").err) == is_deleted
+        shop("topic", "trim", "missed", "--to", "end", "--yes")
+
+
 def test_offsets(shop: Cluster) -> None:
     [printed] = shop("topic", "describe", "trimmed", "-o", "json").json
     shown = get_json(shop, "/console/api/offsets?topic=trimmed")
@@ -89,20 +100,20 @@ def console_warnings(cluster: Cluster) -> list[str]:
     return [problem["what"] for problem in problems if problem["level"] != "info"]
 
 
-def test_a_replica_that_a_move_adds_is_not_a_problem(cluster: Cluster) -> None:
-    cluster.start("--brokers", 3, "--set=balancer.enable=false")
-    cluster("topic", "create", "large", "-p", 1, "-r", 2)
-    cluster.produce("large", [secrets.token_hex(50_000) for _ in range(100)])
-    cluster.run("partition", "move", "large:0", "--to", "0,1,2", "--throttle", 1, "--within", 1)
-    assert cluster("cluster", "status", "-o", "json").json["under_replicated"] == 0
-    assert console_warnings(cluster) == []
-    [moving] = cluster("topic", "describe", "large", "-o", "json").json[0]["partitions"]
+def test_a_replica_that_a_move_adds_is_not_a_problem(three: Cluster) -> None:
+    three.start("--set=balancer.enable=false")
+    three("topic", "create", "large", "-p", 1, "-r", 2)
+    three.produce("large", [secrets.token_hex(50_000) for _ in range(100)])
+    three.run("partition", "move", "large:0", "--to", "0,1,2", "--throttle", 1, "--within", 1)
+    assert three("cluster", "status", "-o", "json").json["under_replicated"] == 0
+    assert console_warnings(three) == []
+    [moving] = three("topic", "describe", "large", "-o", "json").json[0]["partitions"]
     assert (len(moving["replicas"]), len(moving["isr"])) == (3, 2)
 
 
-def test_a_silent_controller(cluster: Cluster) -> None:
-    cluster.start("--brokers", 3)
-    cluster.local("kill", 2)
-    wait_until(lambda: "Controller 2 has no contact with the active controller." in console_warnings(cluster),
+def test_a_silent_controller(three: Cluster) -> None:
+    three.start()
+    three.local("kill", 2)
+    wait_until(lambda: "Controller 2 has no contact with the active controller." in console_warnings(three),
                "the console's warning")
-    assert cluster.run("cluster", "status", "-o", "json").json["unheard_controllers"] == [2]
+    assert three.run("cluster", "status", "-o", "json").json["unheard_controllers"] == [2]
