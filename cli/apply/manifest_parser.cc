@@ -156,7 +156,10 @@ void parse_quota(const Fields& in, Manifest& to) {
         double& limit = quota.limits[key];
         const auto number = without_unit(key.ends_with("_byte_rate") ? ".bytes" : "", *text);
         if (!absl::SimpleAtod(plain_integer(number), &limit) || !std::isfinite(limit) || limit <= 0)
-            in.reject(key, fmt::format("'{}' must be a positive number, not '{}'", key, *text));
+            in.reject(key,
+                      fmt::format(
+                          "'{}' must be a positive number, and a whole one before a unit, not '{}'",
+                          key, *text));
     }
     if (!in.allow_only(known)) return;
     if (entity == rights::QuotaEntity() || quota.limits.empty())

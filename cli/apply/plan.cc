@@ -16,6 +16,12 @@ void check_pruning(const PlanInput& in, Problems& problems) {
         if (in.pruning.sections.contains(section))
             problems.add(source,
                          "this list is empty, so --prune may delete too much; fill or remove it");
+    for (const auto& [section, link] : in.context.syncing_links)
+        if (in.pruning.sections.contains(section))
+            problems.add(
+                "", fmt::format("--prune {0} would also delete those that link {1} copies; omit it "
+                                "until the link is promoted, or set its sync.{0}=false",
+                                section, link));
     const auto require = [&](const char* section, const auto& declared) {
         const auto is_covered = [&](const auto& entry) {
             return in.pruning.covers(section, entry.first);

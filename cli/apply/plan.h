@@ -87,6 +87,8 @@ struct Context {
     /// By user and mechanism, why a log-in with the declared password failed.
     std::map<std::pair<std::string, std::string>, std::string> failed_logins;
     std::map<std::string, std::string> link_copies;  // topic → link
+    /// For "acls" and "quotas", a link that copies them. Clients can't see which ones it owns.
+    std::map<std::string, std::string> syncing_links = {};
 };
 
 struct PlanInput {

@@ -83,6 +83,26 @@ void add_acl_changes(const std::map<Acl, Source>& sources, std::vector<Acl> acls
         plan.changes.push_back({action, "acl", acl_text(acl), sources.at(acl), acl});
 }
 
+void report_unmatchable(const Acl& acl, const Source& source, Plan& plan) {
+    if (acl_principal(acl.principal) != acl.principal)
+        plan.risks.push_back(
+            fmt::format("{}: no client matches '{}'; a principal with a colon "
+                        "begins with User: or Group:",
+                        source, acl.principal));
+    if (acl.pattern.name.ends_with('*') && acl.pattern != rights::Pattern{acl.pattern.type, "*"})
+        plan.notes.push_back(
+            fmt::format("{}: the * in '{}' is not a wildcard; for a prefix, "
+                        "omit it and set patternType: prefixed",
+                        source, acl.pattern.name));
+    if (const std::string warning = acl_host_warning(acl.host); !warning.empty())
+        plan.risks.push_back(source + ": " + warning);
+    if (acl.pattern.type == rights::ResourceType::topic &&
+        acl.pattern.name.find(',') != std::string::npos)
+        plan.risks.push_back(
+            fmt::format("{0}: no topic matches '{1}'; for several topics, write [{1}]", source,
+                        acl.pattern.name));
+}
+
 }  // namespace
 
 void plan_acls(const PlanInput& in, Plan& plan) {
@@ -92,17 +112,7 @@ void plan_acls(const PlanInput& in, Plan& plan) {
         principals.insert(acl.principal);
         if (in.current.acls.contains(acl)) continue;
         added.push_back(acl);
-        if (acl_principal(acl.principal) != acl.principal)
-            plan.risks.push_back(
-                fmt::format("{}: no client matches '{}'; a principal with a colon "
-                            "begins with User: or Group:",
-                            source, acl.principal));
-        if (acl.pattern.name.ends_with('*') &&
-            acl.pattern != rights::Pattern{acl.pattern.type, "*"})
-            plan.notes.push_back(
-                fmt::format("{}: the * in '{}' is not a wildcard; for a prefix, "
-                            "omit it and set patternType: prefixed",
-                            source, acl.pattern.name));
+        report_unmatchable(acl, source, plan);
     }
     std::vector<std::string> kept;
     for (const auto& [acl, source] : in.current.acls) {

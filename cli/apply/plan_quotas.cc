@@ -30,6 +30,8 @@ void plan_quota(const PlanInput& in, const rights::QuotaEntity& entity, const Qu
     if (!exists && entity.user.value_or("").starts_with("User:"))
         plan.risks.push_back(wanted.source +
                              ": a quota takes a user's name, not a principal; omit 'User:'");
+    if (!exists && (entity.user == "*" || entity.client_id == "*"))
+        plan.risks.push_back(wanted.source + ": * is not a wildcard in a quota; write <default>");
     plan.changes.push_back({action, "quota", name, wanted.source, alteration, std::move(fields)});
 }
 

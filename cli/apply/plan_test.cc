@@ -65,6 +65,32 @@ TEST_F(PlanTest, ResettingACleanupPolicyNeedsConfirmation) {
     EXPECT_THAT(plan.risks[0], HasSubstr("resets cleanup.policy=compact of a"));
 }
 
+TEST_F(PlanTest, RemovingMoreFromACompactedTopicNeedsConfirmation) {
+    pruning = {{"configs"}};
+    const auto risks = [&](const std::string& from, const std::string& to) {
+        changes("topics: [{name: a, config: {" + from + "}}]",
+                "topics: [{name: a, config: {" + to + "}}]");
+        return plan.risks.size();
+    };
+    EXPECT_EQ(risks("min.compaction.lag.ms: 30d", ""), 1U);
+    EXPECT_EQ(risks("min.compaction.lag.ms: 30d", "min.compaction.lag.ms: 4d"), 1U);
+    EXPECT_EQ(risks("min.compaction.lag.ms: 4d", "min.compaction.lag.ms: 30d"), 0U);
+    EXPECT_EQ(risks("cleanup.policy: compact", "cleanup.policy: delete"), 1U);
+    EXPECT_EQ(risks("cleanup.policy: 'compact,delete'", "cleanup.policy: delete"), 0U);
+}
+
+TEST_F(PlanTest, EntriesThatCanNotWorkAsMeantNeedConfirmation) {
+    password = "new";
+    for (const auto& [wanted, risk] : Settings{
+             {"acls: [{principal: a, topic: t, host: localhost, operations: read}]", "IP address"},
+             {"acls: [{principal: a, topic: 'a,b', operations: read}]", "write [a,b]"},
+             {"quotas: [{user: '*', producer_byte_rate: 1}]", "write <default>"},
+             {"users: [{name: 'User:a'}]", "omit 'User:'"}}) {
+        changes("", wanted);
+        EXPECT_THAT(lines(plan.risks), HasSubstr(risk));
+    }
+}
+
 TEST_F(PlanTest, AQuotaForAPrincipalIsReported) {
     changes("", "quotas: [{user: 'User:a', producer_byte_rate: 1}]");
     EXPECT_THAT(lines(plan.risks), HasSubstr("omit 'User:'"));

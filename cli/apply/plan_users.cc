@@ -18,6 +18,8 @@ std::set<std::string> final_mechanisms(const UserSpec& current, const UserSpec& 
 void plan_user(const PlanInput& in, const std::string& name, const UserSpec& wanted, Plan& plan) {
     const bool exists = in.current.users.contains(name);
     const UserSpec current = exists ? in.current.users.at(name) : UserSpec();
+    if (!exists && name.starts_with("User:"))
+        plan.risks.push_back(wanted.source + ": a user has a name, not a principal; omit 'User:'");
     if (!wanted.missing_password_file.empty())
         plan.notes.push_back(
             fmt::format("the password of {} is not compared, because {} does not exist", name,

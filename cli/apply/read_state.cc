@@ -126,6 +126,20 @@ base::Status verify_passwords(Session& session, const Access& own, const Manifes
     return base::ok();
 }
 
+base::Result<std::map<std::string, std::string>> find_syncing_links(KafkaClient& client) {
+    std::map<std::string, std::string> out;
+    ASSIGN_OR_RETURN(const Connection* broker, client.any());
+    if (!broker->serves(kafka::ApiKey::describe_links)) return out;
+    ASSIGN_OR_RETURN(const auto links, list_links(client));
+    for (const DescribedLink& link : links) {
+        if (link.state == base::LinkState::finished) continue;
+        ASSIGN_OR_RETURN(const auto settings, link_settings(link.options));
+        if (settings.sync_acls) out["acls"] = link.name;
+        if (settings.sync_quotas) out["quotas"] = link.name;
+    }
+    return out;
+}
+
 }  // namespace
 
 base::Status read_section(Session& session, const std::string& section, ClusterState& to) {
@@ -158,6 +172,9 @@ base::Result<Context> read_context(Session& session, const Manifest& manifest,
     }
     if (pruning.sections.contains("topics")) {
         ASSIGN_OR_RETURN(out.link_copies, session.retry(list_read_only_copies));
+    }
+    if (pruning.sections.contains("acls") || pruning.sections.contains("quotas")) {
+        ASSIGN_OR_RETURN(out.syncing_links, session.retry(find_syncing_links));
     }
     if (manifest.users.empty() && manifest.acls.empty()) return out;
     ASSIGN_OR_RETURN(const bool sees_settings,

@@ -7,6 +7,7 @@
 #include "kafka/messages/create_acls.h"
 #include "kafka/messages/delete_acls.h"
 #include "kafka/messages/describe_acls.h"
+#include "security/rights/address.h"
 
 namespace cli {
 namespace {
@@ -79,6 +80,11 @@ base::Result<std::vector<Acl>> request_acl_deletion(KafkaClient& client,
 }
 
 }  // namespace
+
+std::string acl_host_warning(const std::string& host) {
+    if (host == rights::kWildcard || rights::AddressRange::parse(host)) return "";
+    return "no client matches the host '" + host + "'; give an IP address or a range";
+}
 
 std::string acl_principal(const std::string& name) {
     return name.starts_with("User:") || name.starts_with(rights::kGroupPrefix) ? name

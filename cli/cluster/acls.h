@@ -11,6 +11,8 @@ namespace cli {
 
 /// Accepts "ann", "User:ann" or "Group:analysts".
 std::string acl_principal(const std::string& name);
+/// Empty if some client can match an ACL with this host.
+std::string acl_host_warning(const std::string& host);
 
 /// The lower-case name of an operation, permission, resource type or pattern type.
 template <class Enum>

@@ -7,6 +7,7 @@
 #include "cli/commands/security/acl_common.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/prompt.h"
 
 namespace cli {
 namespace {
@@ -62,6 +63,9 @@ struct AclAdd {
             if (const std::string reason = rights::creation_error(acl); !reason.empty())
                 return base::invalid(reason);
         warn_of_unlikely_principal(principal);
+        for (const std::string& host : hosts)
+            if (const std::string warning = acl_host_warning(host); !warning.empty())
+                print_warning(warning);
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         RETURN_IF_ERROR(client.retry([&] { return create_acls(client, acls); }));
         print_acls(common.format, "added", acls);

@@ -7,6 +7,7 @@
 #include "cli/commands/security/acl_common.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/prompt.h"
 #include "controller/service/denial.h"
 #include "metadata/internal_topics.h"
 #include "security/rights/address.h"

@@ -147,6 +147,10 @@ def test_a_change_that_a_link_may_undo_is_reported(cluster: Cluster, tmp_path: p
         standby.start()
         standby("link", "create", "old", "--source", cluster.address(), "--wait")
         assert "link old may undo" in apply(standby, "topics: [{name: a, config: {retention.ms: -1}}]").err
+        prune = ("quotas: [{user: a, request_percentage: 1}]", "--prune", "quotas", "--yes")
+        assert "that link old copies" in apply(standby, *prune, code=USAGE).err
+        standby("link", "promote", "old")
+        apply(standby, *prune)
 
 
 def test_a_team_needs_rights_only_on_its_topics(secured: Cluster) -> None:

@@ -88,6 +88,12 @@ def test_acl_explain_shows_what_a_user_may_do(secured):
     assert len(as_admin(secured, "acl", "remove", "ann", "-o", "json").json["removed"]) == 1
 
 
+def test_a_host_name_in_an_acl_gets_a_warning(secured):
+    denied = as_admin(secured, "acl", "deny", "far", "--operation", "read", "--topic", "t", "--host", "localhost")
+    assert "no client matches the host 'localhost'" in denied.err
+    as_admin(secured, "acl", "remove", "far")
+
+
 def test_an_explanation_names_what_it_assumes_and_a_remedy_that_works(secured):
     denied = as_admin(secured, "acl", "deny", "group:ops", "--operation", "read", "--topic", "t")
     assert "did you mean Group:ops?" in denied.err
