@@ -17,7 +17,7 @@ moldau_test(io_test
     THREADS)
 
 # Tests the C library's allocator, which a sanitizer would replace.
-moldau_test(heap_test SOURCES heap.cc heap_test.cc)
+moldau_test(heap_test SOURCES heap.cc heap_test.cc THREADS)
 target_compile_options(heap_test PRIVATE -fno-sanitize=all)
 target_link_options(heap_test PRIVATE -fno-sanitize=all)
 set_target_properties(heap_test PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
