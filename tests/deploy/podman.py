@@ -124,4 +124,7 @@ def podman_or_skip(folder):
     except AssertionError as error:
         podman.close()
         pytest.skip(f"podman can't run containers here: {str(error).strip().splitlines()[-1]}")
+    # A restarted container has a new address. An attempt to connect while it stopped leaves a NAT entry for the old
+    # one, which for two minutes would swallow any connection that happens to get the same source port.
+    podman.inside("sh", "-c", "echo 1 >/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent")
     return podman
