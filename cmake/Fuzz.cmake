@@ -9,5 +9,7 @@ function(moldau_fuzz name)
     cmake_parse_arguments(arg "" "" "SOURCES;DEPS" ${ARGN})
     add_executable(${name} ${arg_SOURCES})
     moldau_link(${name} PRIVATE options ${arg_DEPS})
+    # Optimizing the driver of fuzz_frame, which instantiates every message, takes minutes.
+    target_compile_options(${name} PRIVATE -O0)
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)
 endfunction()
