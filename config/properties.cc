@@ -49,11 +49,11 @@ std::optional<uint32_t> take_unicode(std::string_view& s) {
 }
 
 base::Result<std::string> unescaped(std::string_view s, int line) {
+    if (s.find('\0') != std::string_view::npos) return refused(line, "a NUL character");
     std::string out;
     while (!s.empty()) {
         char c = s.front();
         s.remove_prefix(1);
-        if (c == '\0') return refused(line, "a NUL character");
         if (c != '\\' || s.empty()) {
             if (c != '\\') out += c;
             continue;
