@@ -14,7 +14,7 @@ target_link_libraries(replica_sim PRIVATE replica_sim_parts moldau_replica)
 set(seeds ${MOLDAU_SEEDS})
 # Seeds that have found a bug.
 foreach(seed 10653 11693 20933 31779 32912 40965 48622 155370 158745 824 2360 6296
-             7183 89581 98504 33370 82751 92347 20673 1965341630529622)
+             7183 89581 98504 33370 82751 92347 20673 1965341630529622 9008052 3575629663568010)
     list(APPEND seeds --seeds ${seed})
 endforeach()
 moldau_run(replica_sim sim ${seeds})

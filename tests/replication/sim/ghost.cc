@@ -297,8 +297,9 @@ void Ghost::acknowledged(const Node& node, const Waiting& produce) {
     const bool deposed = node.core->epoch() < unclean_epoch_;
     if (produce.offset >= last() ||
         !matches(produce.record, committed_[static_cast<size_t>(produce.offset)])) {
-        if (deposed) return exempt::deposed_uncleanly.apply();
-        return fail("15: " + name(node.id) + " acknowledges what is not committed");
+        if (!deposed) return fail("15: " + name(node.id) + " acknowledges what is not committed");
+        if (exempted_epochs_.insert(node.core->epoch()).second) exempt::deposed_uncleanly.apply();
+        return;
     }
     if (deposed || !durable_) return;
     int disks = 0;

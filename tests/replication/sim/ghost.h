@@ -2,6 +2,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -97,6 +98,7 @@ class Ghost {
     };
     std::map<BrokerId, Resignation> resigned_;  // the last that was taken, of each
     LeaderEpoch unclean_epoch_ = -1;            // of the last unclean leader
+    std::set<LeaderEpoch> exempted_epochs_;     // of the leaders that those have deposed
     /// What was committed up to here was lost. Who has it still, as its leader does, may show it.
     Offset lost_ = 0;
     /// Every record that a producer was told is safe, also those that were lost since.

@@ -36,6 +36,7 @@ class Simulation {
 
   private:
     static constexpr InstantMs kSlowSyncMs = 100;
+    static constexpr InstantMs kMinProbationMs = 3 * kSlowSyncMs;
 
     struct Knobs {  // percentages, and milliseconds
         int brokers = 3, replicas = 3, min_isr = 2;

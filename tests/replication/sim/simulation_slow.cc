@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/contains.h"
+#include "tests/replication/sim/exemptions.h"
 #include "tests/replication/sim/simulation.h"
 
 namespace replica::sim {
@@ -15,7 +16,7 @@ void Simulation::enable_pace(Options& options) {
     options.lag_max_ms = 10 * kSlowSyncMs;
     options.slow_ms = kSlowSyncMs / 2;
     options.slow_for_ms = 2 * kSlowSyncMs;
-    options.probation = {3 * kSlowSyncMs, 10 * kSlowSyncMs};
+    options.probation = {kMinProbationMs, 10 * kSlowSyncMs};
     options.max_pause_ms = 2 * kSlowSyncMs;
     options.isolated_ms = 50 + world_.below(400);
 }
@@ -64,10 +65,14 @@ void Simulation::drill_slow_disk() {
     if (left != can_be_spared)
         cluster_->ghost().fail(left ? "27: a slow replica has left too few in sync"
                                     : "27: a slow replica stays in sync");
+    const InstantMs left_at = world_.now();
     // Only the leader that has timed a follower knows that it is slow.
     if (left && until(kToReact / 4, is_in_sync) &&
-        (node.knows_slow || metadata_->row().leader_epoch == row.leader_epoch))
-        cluster_->ghost().fail("27: a replica is back in sync while it is slow");
+        (node.knows_slow || metadata_->row().leader_epoch == row.leader_epoch)) {
+        if (!node.knows_slow && world_.now() - left_at >= kMinProbationMs)
+            exempt::probation_ended.apply();
+        else cluster_->ghost().fail("27: a replica is back in sync while it is slow");
+    }
     node.slow = node.knows_slow = false;
 }
 
