@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "broker/membership/directories.h"
+#include "config/server_properties.h"
 #include "io/memory_disk.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -31,7 +32,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const auto after = io::read_file(disk, mark, 1u << 20);
     CHECK(after.ok());
     if (base::as_text(*after) == base::as_text(bytes)) return 0;
-    CHECK(opened.ok() && base::as_text(bytes).find("directory.id") == std::string_view::npos);
+    CHECK(opened.ok());
+    const auto properties = config::parse_properties(base::as_text(bytes));
+    for (const auto& property : properties.value()) CHECK(property.key != "directory.id");
     const std::string text(base::as_text(*after));
     CHECK(text.find("cluster.id=" + (*opened)->cluster_id() + "\n") != std::string::npos);
     CHECK(text.find("node.id=1\n") != std::string::npos);
