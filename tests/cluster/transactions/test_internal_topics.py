@@ -1,24 +1,13 @@
 """The internal topics of groups and transactions, in clusters whose brokers differ in settings or age."""
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, Producer, TopicPartition
 
 from tests.harness.waiting import wait_until
 from tests.support.cluster_state import ALL
+from tests.support.moved_coordinator import at_coordinator
 
 INTERNAL = ("__consumer_offsets", "__transaction_state")
 TIMEOUT_SECONDS = 60
-
-
-def at_coordinator(request):
-    """Retries the request on NOT_COORDINATOR, which librdkafka leaves to the application, and returns its result."""
-    def attempt():
-        try:
-            return request()
-        except KafkaException as error:
-            if error.args[0].code() != KafkaError.NOT_COORDINATOR:
-                raise
-            return None
-    return wait_until(attempt, "the group has its coordinator")
 
 
 def committed(cluster, broker, group, offset=None):

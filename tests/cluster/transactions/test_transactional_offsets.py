@@ -5,6 +5,7 @@ import pytest
 
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 from tests.support.calls import create_topics
+from tests.support.moved_coordinator import at_coordinator
 from tests.support.wire import Body
 
 NONE, UNKNOWN_TOPIC, INVALID_STATE, CONCURRENT, UNSTABLE, UNKNOWN_ID, ABORTABLE = 0, 3, 48, 51, 88, 100, 120
@@ -126,5 +127,5 @@ def test_the_next_coordinator_knows_the_offsets_of_an_open_transaction(three):
         _, port = find_coordinator(connection, "splitter", GROUP)
     three.local("kill", port - three.port)
     writer.commit_transaction(TIMEOUT_SECONDS)
-    wait_until(lambda: reader.committed([offset], TIMEOUT_SECONDS)[0].offset == 5, "the offset is committed")
+    at_coordinator(lambda: reader.committed([offset], TIMEOUT_SECONDS)[0].offset == 5)
     reader.close()
