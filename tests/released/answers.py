@@ -121,6 +121,12 @@ def with_an_authorizer(cluster: Cluster) -> None:
     cluster.login = ["--command-config", login]
     sample_link.write(cluster, cluster.folder.with_name("source"))
     sample_transactions.write(cluster)
+    wait_until(lambda: has_reported_load(cluster), "the broker reports its load")
+
+
+def has_reported_load(cluster: Cluster) -> bool:
+    broker, = cluster("balance", "status", "-o", "json").json["brokers"]
+    return all(value is not None for key, value in broker.items() if "bytes" in key)
 
 
 def keys(value: Any, path: str = "") -> List:

@@ -5,8 +5,9 @@ import pathlib
 from typing import Any
 
 from tests.harness.local import Cluster
+from tests.harness.waiting import wait_until
 from tests.support.batches import batch
-from tests.support.link import append, create_link, link_status, running_moldau, wait_for_end
+from tests.support.link import append, create_link, link_status, running_moldau, wait_for_end, wait_for_syncs
 
 LINK, COPY, PROMOTED = "old", "linked-copy", "linked-promoted"
 PRODUCER = 4001
@@ -33,6 +34,9 @@ def write(cluster: Cluster, source_folder: pathlib.Path) -> dict[str, Any]:
         create_link(cluster, LINK, source.address(), "linked-*")
         for topic in (COPY, PROMOTED):
             wait_for_end(cluster, topic, 3)
+        # Both are reported at intervals, and stay unknown if the link is paused first.
+        wait_for_syncs(cluster, LINK, "topics")
+        wait_until(lambda: link_status(cluster, LINK)["lag_ms"] is not None, "the lag is reported")
         cluster("link", "failover", LINK, "--topic", PROMOTED, "--yes")
         cluster("link", "pause", LINK)
     own = numbered("own", 0, 0)
