@@ -62,8 +62,9 @@ def test_transactions_are_warm_by_their_cost():
 
 
 @pytest.mark.parametrize(("ours", "theirs", "more_is_better", "expected"), [
-    ([1, 1, 1], [2, 2, 2], False, MOLDAU), ([1, 1, 1], [2, 2, 2], True, KAFKA), ([1, 1, 3], [2, 2, 2], False, "even"),
-    ([100] * 3, [105] * 3, False, "even"), ([5000], [0], True, MOLDAU), ([0], [0], True, "even")])
+    ([1, 1, 1], [2, 2, 2], False, MOLDAU), ([1, 1, 1], [2, 2, 2], True, KAFKA),
+    ([1, 1, 3], [2, 2, 2], False, "undecided"), ([100] * 3, [105] * 3, False, "undecided"),
+    ([5000], [0], True, MOLDAU), ([0], [0], True, "undecided")])
 def test_a_winner_leads_clearly_in_every_round(ours, theirs, more_is_better, expected):
     assert rules.winner(ours, theirs, more_is_better) == expected
 

@@ -11,7 +11,7 @@ MAX_P50_MS, MAX_STEADY_P50_MS = 100, 500
 MAX_GROWTH_MS = 40  # in a step of 4 s, an overload of 2 % adds this much
 MAX_CPU_DECLINE, MAX_WARM_STEPS, MAX_WARM_CPU_SHARE = 0.05, 3, 0.72
 MARGIN = 1.1  # smaller differences are noise
-EVEN = "even"
+UNDECIDED = "undecided"
 
 
 def keeps_up(step: Mapping[str, Any]) -> bool:
@@ -60,4 +60,4 @@ def winner(ours: Sequence[float], theirs: Sequence[float], more_is_better: bool)
         leads_always = all(a > b for a, b in zip(high, low, strict=False))
         if leads_always and statistics.median(high) >= MARGIN * statistics.median(low):
             return name
-    return EVEN
+    return UNDECIDED

@@ -42,7 +42,7 @@ class Comparison(NamedTuple):
         return rules.winner([a for a, _ in pairs], [b for _, b in pairs], self.more_is_better)
 
     def cells(self) -> list[str]:
-        verdict = {MOLDAU: MOLDAU, KAFKA: "**Kafka**", rules.EVEN: "**even**", "": "–"}[self.winner()]
+        verdict = {MOLDAU: MOLDAU, KAFKA: "**Kafka**", rules.UNDECIDED: "**undecided**", "": "–"}[self.winner()]
         return [self.title, cell(self.ours), cell(self.theirs), ratio_cell(self.ours, self.theirs), verdict]
 
 
