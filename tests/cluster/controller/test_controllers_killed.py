@@ -43,11 +43,11 @@ def test_nothing_acknowledged_is_lost(three):
 
 
 def kill_one_after_another(three, chance):
-    """How many of the killed were the active controller."""
+    """How many of the killed were known to be the active controller."""
     controllers = 0
     for _ in range(KILLS):
         victim = chance.choice(ALL)
-        controllers += three.broker(victim)["controller"]
+        controllers += three.broker(victim)["controller"] is True  # None if its role is unknown
         three.local("kill", victim)
         time.sleep(chance.uniform(*DOWN_SECONDS))
         three.local("start", victim, "--timeout", TIMEOUT_SECONDS)
