@@ -62,7 +62,7 @@ class Coordinator::Records final : public coordination::ReplayBuffer {
 
 Coordinator::Coordinator(int32_t index, std::unique_ptr<coordination::CoordinatorLog> log,
                          io::Shards& shards, const Config& config, Environment& environment,
-                         Clocks& clocks, Counts& counts)
+                         Clocks& clocks, Counts& counts, base::InstantMs broker_start)
     : PartitionCoordinator({.topic = metadata::transactions_topic,
                             .contents = "transactions",
                             .spans_epochs = false},
@@ -72,7 +72,8 @@ Coordinator::Coordinator(int32_t index, std::unique_ptr<coordination::Coordinato
       clocks_(clocks),
       counts_(counts),
       transactions_(std::make_unique<Transactions>(config_)),
-      requests_(config_) {}
+      requests_(config_),
+      expire_at_(broker_start + config.expiration_check_ms) {}
 
 void Coordinator::unload(ErrorCode reason) {
     auto refused = transactions_->stop(clocks_.now(), reason);
@@ -98,8 +99,6 @@ std::optional<std::string> Coordinator::resume(const Load& load, const std::stri
 }
 
 void Coordinator::serve(const Load& load) {
-    const auto now = clocks_.now();
-    expire_at_ = now.instant + config_.expiration_check_ms;
     // The fifty partitions of a new topic are empty, and not worth an info line each.
     spdlog::log(transactions_->size() > 0 ? spdlog::level::info : spdlog::level::debug,
                 "{} transaction coordinator loaded {} transactional ids from {} bytes in {} ms",

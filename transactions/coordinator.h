@@ -38,7 +38,7 @@ struct Counts {
 class Coordinator final : public coordination::PartitionCoordinator {
   public:
     Coordinator(int32_t index, std::unique_ptr<coordination::CoordinatorLog>, io::Shards&,
-                const Config&, Environment&, Clocks&, Counts&);
+                const Config&, Environment&, Clocks&, Counts&, base::InstantMs broker_start);
 
     void submit(Request, Requests::Reply);
     std::vector<kafka::ErrorCode> verify(const AddPartitions&) const;
@@ -123,8 +123,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
     std::deque<Write> unflushed_;
     std::map<WriteId, Written> written_;       // neither committed nor failed yet
     std::optional<base::InstantMs> flush_at_;  // for the records of write_later()
-    base::InstantMs expire_at_ = 0;
-    base::InstantMs next_warning_at_ = 0;  // about markers that can't be written
+    base::InstantMs expire_at_;                // a leader change does not postpone it
+    base::InstantMs next_warning_at_ = 0;      // about markers that can't be written
     base::InstantMs next_full_warning_at_ = 0;
 };
 

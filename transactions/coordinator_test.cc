@@ -326,6 +326,14 @@ TEST_F(TransactionCoordinatorTest, UnusedIdsExpireByAClockThatCanBeTrusted) {
     EXPECT_EQ(state(), "TRANSACTIONAL_ID_NOT_FOUND");
 }
 
+TEST_F(TransactionCoordinatorTest, LeaderChangesDoNotPostponeExpiration) {
+    settled(initialize());
+    clocks->time += 8ll * 24 * 3600 * 1000;
+    fail_over(1);
+    pass(100);
+    EXPECT_EQ(state(), "TRANSACTIONAL_ID_NOT_FOUND");
+}
+
 // ----------------------------------------------------------------------------------- leadership
 
 TEST_F(TransactionCoordinatorTest, TheNextCoordinatorCompletesAPreparedTransaction) {

@@ -28,11 +28,13 @@ Coordinators::Coordinators(io::Shards& shards, const Config& config, Environment
                 [this](int32_t index, std::unique_ptr<CoordinatorLog> log) {
                     auto& counts = counts_[log->shard().index()];
                     return std::make_shared<Coordinator>(index, std::move(log), shards_, config_,
-                                                         environment_, *clocks_, counts);
+                                                         environment_, *clocks_, counts,
+                                                         broker_start_);
                 }),
       config_(config),
       environment_(environment),
       clocks_(clocks ? std::move(clocks) : std::make_unique<RealClocks>()),
+      broker_start_(clocks_->now().instant),
       counts_(shards.count()) {}
 
 void Coordinators::submit(io::Shard& from, Request request, Reply<Response> reply) {

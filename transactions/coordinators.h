@@ -72,6 +72,7 @@ class Coordinators : public coordination::Directory<Coordinator> {
     const Config config_;
     Environment& environment_;
     const std::unique_ptr<Clocks> clocks_;
+    const base::InstantMs broker_start_;
     std::vector<Counts> counts_;  // indexed by shard; each is accessed only on its shard
 };
 

@@ -41,12 +41,15 @@ class Coordinator::Records final : public coordination::ReplayBuffer {
 };
 
 Coordinator::Coordinator(int32_t index, std::unique_ptr<coordination::CoordinatorLog> log,
-                         io::Shards& shards, const Config& config, const Environment& environment)
+                         io::Shards& shards, const Config& config, const Environment& environment,
+                         base::InstantMs broker_start)
     : PartitionCoordinator({.topic = metadata::share_state_topic, .contents = "share partitions"},
                            index, std::move(log), shards, config.load_buffer_bytes),
       config_(config),
       environment_(environment),
-      table_(std::make_unique<Table>(config_)) {}
+      table_(std::make_unique<Table>(config_)),
+      sweep_at_(broker_start + config.cold_snapshot_interval_ms),
+      prune_at_(broker_start + config.prune_interval_ms) {}
 
 void Coordinator::unload(ErrorCode reason) {
     release(std::exchange(table_, std::make_unique<Table>(config_)));
@@ -60,8 +63,6 @@ std::unique_ptr<coordination::ReplayBuffer> Coordinator::new_replay_buffer() {
 }
 
 void Coordinator::serve(const Load& load) {
-    sweep_at_ = shard().now() + config_.cold_snapshot_interval_ms;
-    prune_at_ = shard().now() + config_.prune_interval_ms;
     spdlog::log(table_->size() > 0 ? spdlog::level::info : spdlog::level::debug,
                 "{} share coordinator loaded {} share partitions from {} bytes in {} ms", label(),
                 table_->size(), load.bytes, load.duration_ms);

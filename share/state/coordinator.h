@@ -21,7 +21,7 @@ using Reply = base::Function<void(Response)>;
 class Coordinator final : public coordination::PartitionCoordinator {
   public:
     Coordinator(int32_t index, std::unique_ptr<coordination::CoordinatorLog>, io::Shards&,
-                const Config&, const Environment&);
+                const Config&, const Environment&, base::InstantMs broker_start);
 
     void submit(const Request&, Reply);
     /// Deletes the state of topics that no longer exist.
@@ -51,8 +51,9 @@ class Coordinator final : public coordination::PartitionCoordinator {
     RequestId last_request_ = 0;
     std::deque<std::pair<WriteId, EncodedRecord>> unflushed_;
     std::map<WriteId, base::Offset> appended_;  // the base offsets of their batches
-    base::InstantMs sweep_at_ = 0;
-    base::InstantMs prune_at_ = 0;
+    // Not reset by a leader change: frequent ones would let the log grow without bound.
+    base::InstantMs sweep_at_;
+    base::InstantMs prune_at_;
 };
 
 }  // namespace share::state

@@ -51,7 +51,7 @@ class ShareCoordinatorTest : public testing::Test, Environment {
         coordinators.lead(0, *partition, assignment.row.epoch);
         shards.settle();
     }
-    /// Fails over to another process with the same disk.
+    /// Fails over to a new coordinator with the same disk.
     void fail_over(base::LeaderEpoch epoch) {
         coordinators.remove(0);
         partition->abandon();
@@ -137,6 +137,29 @@ TEST_F(ShareCoordinatorTest, TheLogIsPrunedUpToTheOldestSnapshot) {
     EXPECT_EQ(partition->log().start(), 4);
     EXPECT_EQ(partition->log().end(), 5);
     fail_over(1);
+    EXPECT_EQ(call(ReadRequest{key, 5}).state.batches.size(), 2u);
+}
+
+TEST_F(ShareCoordinatorTest, LeaderChangesDoNotPostponePruning) {
+    call(accept(1));
+    call(accept(3));
+    for (base::LeaderEpoch epoch = 1; epoch <= 4; ++epoch) {
+        coordinators.follow(0, *partition);
+        lead(replication::testing::led_alone(epoch));
+        pass(1);
+    }
+    EXPECT_EQ(partition->log().start(), 4);
+    EXPECT_EQ(call(ReadRequest{key, 5}).state.batches.size(), 2u);
+}
+
+TEST_F(ShareCoordinatorTest, ReplicaMovesDoNotPostponePruning) {
+    call(accept(1));
+    call(accept(3));
+    for (base::LeaderEpoch epoch = 1; epoch <= 4; ++epoch) {
+        fail_over(epoch);
+        pass(1);
+    }
+    EXPECT_EQ(partition->log().start(), 4);
     EXPECT_EQ(call(ReadRequest{key, 5}).state.batches.size(), 2u);
 }
 

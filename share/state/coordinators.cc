@@ -12,9 +12,10 @@ Coordinators::Coordinators(io::Shards& shards, const Config& config, const Envir
           shards,
           [this, &environment](int32_t index, std::unique_ptr<coordination::CoordinatorLog> log) {
               return std::make_shared<Coordinator>(index, std::move(log), shards_, config_,
-                                                   environment);
+                                                   environment, broker_start_);
           }),
-      config_(config) {}
+      config_(config),
+      broker_start_(shards.at(0).now()) {}
 
 void Coordinators::submit(io::Shard& from, Request request, Reply reply) {
     const auto partition = partition_of(to_string(key_of(request)));

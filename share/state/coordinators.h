@@ -23,6 +23,7 @@ class Coordinators : public coordination::Directory<Coordinator> {
 
   private:
     const Config config_;
+    const base::InstantMs broker_start_;
 };
 
 }  // namespace share::state
