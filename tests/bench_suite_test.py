@@ -73,7 +73,14 @@ def test_the_page_says_where_kafka_is_better():
     found = text(result(*rounds(MOLDAU, "java", step(p99=30), step(p99=40), step(p99=90)),
                         *rounds(KAFKA, "java", *[step(cores=1, peak_mb=900)] * 3)))
     assert "1,000/s: p99, ms | 40.0 (30.0–90.0) | 20.0 (20.0–20.0) | 2.00 (1.50–4.50) | **Kafka** |" in found
-    assert "**Kafka is as good or better in:** Java producer, 1,000/s: p99, ms. " in found
+    assert "**Kafka is better in:** Java producer, 1,000/s: p99, ms. " in found
+
+
+def test_an_undecided_row_is_not_counted_for_kafka():
+    found = text(result(*rounds(MOLDAU, "java", step(p99=10), step(p99=10), step(p99=90)),
+                        *rounds(KAFKA, "java", *[step(cores=1, peak_mb=900)] * 3)))
+    assert "**Undecided:** Java producer, 1,000/s: p99, ms. " in found
+    assert "Kafka is better in" not in found
 
 
 def test_a_growing_queue_has_no_figure_and_no_ratio():

@@ -128,9 +128,11 @@ def partition_rows(result: Result) -> Iterator[tables.Comparison]:
 
 def summary(result: Result) -> str:
     rows = [*tables.comparisons(result), *partition_rows(result)]
-    titles = [row.title for row in rows if row.winner() in (KAFKA, rules.UNDECIDED)]
-    if titles:
-        return f"**Kafka is as good or better in:** {' · '.join(titles)}."
+    sentences = [f"**{label}:** {' · '.join(titles)}."
+                 for verdict, label in ((KAFKA, "Kafka is better in"), (rules.UNDECIDED, "Undecided"))
+                 if (titles := [row.title for row in rows if row.winner() == verdict])]
+    if sentences:
+        return " ".join(sentences)
     return "Moldau is better in every row that has a verdict." if any(row.winner() for row in rows) else ""
 
 
