@@ -30,12 +30,6 @@ uint64_t open_descriptors() {
     return error ? 0 : static_cast<uint64_t>(std::distance(begin(all), end(all))) - 1;
 }
 
-uint64_t resident_bytes() {
-    uint64_t size = 0, resident = 0;  // in pages
-    std::ifstream("/proc/self/statm") >> size >> resident;
-    return resident * static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
-}
-
 /// Seconds from the machine's start to this process's: see /proc/PID/stat in proc(5).
 double started_after_boot() {
     std::string all;
@@ -58,6 +52,12 @@ ProcessUse process_use() {
             .resident_bytes = resident_bytes(),
             .cpu_seconds = seconds_of(CLOCK_PROCESS_CPUTIME_ID),
             .started = started};
+}
+
+uint64_t resident_bytes() {
+    uint64_t size = 0, resident = 0;  // in pages
+    std::ifstream("/proc/self/statm") >> size >> resident;
+    return resident * static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
 }
 
 uint64_t bytes_read() {

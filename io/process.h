@@ -12,6 +12,9 @@ struct ProcessUse {
 };
 ProcessUse process_use();
 
+/// Much cheaper than process_use().
+uint64_t resident_bytes();
+
 /// What this process has read so far, of files above all; 0 where the system doesn't say.
 uint64_t bytes_read();
 

@@ -10,6 +10,7 @@
 #include "io/descriptors.h"
 #include "io/heap.h"
 #include "io/host.h"
+#include "io/process.h"
 #include "io/tls/stream.h"
 #include "spdlog/spdlog.h"
 
@@ -229,7 +230,8 @@ void Connections::look_after(size_t shard) {
     const auto now = io::monotonic_clock();
     const auto all = of_shard_[shard].connections;  // closing changes the set
     for (const auto& connection : all) connection->tick(now);
-    if (shard == 0 && idle_heap_.should_return(services_.memory.reserved_in_total()))
+    if (shard == 0 &&
+        idle_heap_.should_return(services_.memory.reserved_in_total(), io::resident_bytes()))
         services_.shards.block([] { io::return_free_heap(); });
     of_shard_[shard].timer = services_.shards.at(shard).after(ClientDelay::interval,
                                                               [this, shard] { look_after(shard); });
