@@ -60,7 +60,7 @@ moldau_test(lab_test
     SOURCES
         checker/checker_test.cc checker/history_test.cc checker/imitation_test.cc checker/replica_hash_test.cc
         checker/failover_test.cc checker/group_checks_test.cc checker/transaction_checks_test.cc
-        checker/client_waits_test.cc
+        checker/client_waits_test.cc checker/queue_checks_test.cc
     DEPS lab_checker lab_sim)
 
 moldau_test(lab_report_test

@@ -114,6 +114,7 @@ Report Checker::finish() {
     out.compared_blocks = replicas_.compared_blocks();
     out.commits = transactions_.committed();
     out.commits_in_doubt = transactions_.in_doubt();
+    out.exempt_acknowledgements = queues_.exempt();
     out.findings = std::move(trace_.findings);
     return out;
 }

@@ -37,6 +37,7 @@ struct Report {
     uint64_t compared_blocks = 0;  // hashes of one replica that were held against another's
     uint64_t commits = 0;          // transactions that were committed for certain
     uint64_t commits_in_doubt = 0;
+    uint64_t exempt_acknowledgements = 0;  // see QueueChecks::exempt()
     int64_t not_copied = -1;  // acknowledged values that a standby lacked; -1: no failover
     Findings findings;
 

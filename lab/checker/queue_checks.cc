@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 namespace lab {
 
@@ -49,13 +50,25 @@ void QueueChecks::acquire(Trace& trace, const Event& e, QueuedRecord& record) {
     for (Hold& hold : record.holds)
         if (hold.acknowledging == 0 && is_before_request(hold.since)) hold.other_holder = e.process;
     record.holds.push_back({.process = e.process, .since = step_});
+    report_late_in_flight(trace, e, requested);
 }
 
-/// A lock may expire unnoticed. Only a confirmed acknowledgement proves that it was still held.
+/// A delivery proves that the start offset had not passed its record before the request.
+void QueueChecks::report_late_in_flight(Trace& trace, const Event& delivery, Step requested) {
+    std::erase_if(queues_[delivery.partition].late, [&](const LateAcknowledgement& late) {
+        const bool in_flight = late.confirmed < requested && late.event.offset >= delivery.offset;
+        if (in_flight) trace.found(Anomaly::double_holder, late.event, late.detail);
+        return in_flight;
+    });
+}
+
+/// A lock may expire unnoticed, so only confirmed acknowledgements count.
 void QueueChecks::acknowledge(Trace& trace, const Event& e, QueuedRecord& record) {
     const auto hold = std::ranges::find(record.holds, e.process, &Hold::process);
     if (hold == record.holds.end()) return;
+    const bool completes = e.op != Op::release;
     if (e.phase == Phase::invoke) {
+        if (completes) ++record.completion_attempts;
         hold->acknowledging = step_;
         record.may_be_accepted |= e.op == Op::accept;
         return;
@@ -65,20 +78,35 @@ void QueueChecks::acknowledge(Trace& trace, const Event& e, QueuedRecord& record
     record.holds.shrink_to_fit();
     if (e.phase != Phase::ok) return;
     const std::string& name = trace.processes[e.process].name;
+    const auto add_late = [&](std::string detail) {
+        const bool may_be_completed = record.completion_attempts > (completes ? 1 : 0);
+        queues_[e.partition].late.push_back({e, step_, may_be_completed, std::move(detail)});
+    };
     if (other_holder >= 0)
-        trace.found(Anomaly::double_holder, e,
-                    trace.processes[static_cast<size_t>(other_holder)].name +
-                        " acquired it while " + name + " held it");
-    else if (e.op != Op::release && record.completed != 0)
-        trace.found(Anomaly::double_holder, e, name + " completed it after another member had");
-    if (e.op != Op::release) record.completed = step_;
+        add_late(trace.processes[static_cast<size_t>(other_holder)].name + " acquired it while " +
+                 name + " held it");
+    else if (completes && record.completed != 0)
+        add_late(name + " completed it after another member had");
+    if (completes) record.completed = step_;
     else if (++record.releases == delivery_limit_) record.exhausted = step_;
 }
 
-void QueueChecks::judge(Trace& trace) const {
+/// The start offset passes only records that were completed, dead-lettered or deleted.
+void QueueChecks::judge_late(Trace& trace, const Queue& queue) {
+    for (const LateAcknowledgement& late : queue.late) {
+        const base::Offset offset = late.event.offset;
+        if (late.may_be_completed || queue.records.at(offset).dead_letter ||
+            offset < queue.finished_from)
+            ++exempt_;
+        else trace.found(Anomaly::double_holder, late.event, late.detail);
+    }
+}
+
+void QueueChecks::judge(Trace& trace) {
     for (const auto& entry : queues_) {
         const uint32_t partition = entry.first;
         const Queue& queue = entry.second;
+        judge_late(trace, queue);
         trace.partitions[partition].drained.for_each([&](base::Offset offset, Key key) {
             const auto found = queue.records.find(offset);
             const QueuedRecord never_seen;

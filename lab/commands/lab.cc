@@ -78,6 +78,7 @@ Json json_of(const Report& report) {
         {"begin_seconds", seconds(report.begin_ns)},
         {"compared_blocks", report.compared_blocks},
         {"transactions", {{"committed", report.commits}, {"in_doubt", report.commits_in_doubt}}},
+        {"exempt_acknowledgements", report.exempt_acknowledgements},
         {"anomalies", counts},
         {"findings", findings},
         {"partitions", partitions},
@@ -123,6 +124,10 @@ void print_tables(const Report& report) {
     if (report.commits + report.commits_in_doubt > 0)
         std::printf("%" PRIu64 " transactions committed, %" PRIu64 " in doubt\n", report.commits,
                     report.commits_in_doubt);
+    if (report.exempt_acknowledgements > 0)
+        std::printf("%" PRIu64
+                    " late acknowledgements may have been below the share group's start offset\n",
+                    report.exempt_acknowledgements);
     for (const auto& p : report.partitions)
         if (p.exempt > 0)
             std::printf("%s: %" PRIu64 " removed by retention or DeleteRecords\n", p.name.c_str(),

@@ -107,6 +107,8 @@ class QueueRun {
 
     bool acknowledge(const Event& event) {
         Record& record = record_at(event.offset);
+        const auto start = std::ranges::find(records_, false, &Record::done) - records_.begin();
+        if (event.offset < start) return true;
         if (record.holder != event.process) return false;
         if (event.op == Op::accept) record = {.done = true};
         else unlock(event.offset, event.op == Op::reject);
