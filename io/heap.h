@@ -19,10 +19,9 @@ class Pages {
     void* data_;
 };
 
-/// Gives the pages of freed memory back to the system. The C library keeps what a burst of large
-/// requests has used; a broker at rest would hold its peak for ever. Takes milliseconds for
-/// hundreds of megabytes and holds the allocator's locks meanwhile: for moments of rest, on the
-/// pool of blocking work.
+/// Returns the pages of freed memory to the system, which the C library would keep. It holds the
+/// allocator's locks, for milliseconds per hundreds of megabytes: call it on the blocking pool, and
+/// not during a burst of requests.
 void return_free_heap();
 
 /// Limits the free memory at the end of each thread's heap, which return_free_heap() can't reach.
