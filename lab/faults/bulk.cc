@@ -4,6 +4,7 @@
 
 #include "cli/client/rdkafka.h"
 #include "cli/cluster/topics.h"
+#include "config/balancer_options.h"
 #include "lab/checker/imitation.h"
 
 namespace lab {
@@ -89,7 +90,10 @@ base::Status send_burst(const cli::Common& clients, const Burst& burst,
         return cli::KafkaClient::connect(clients, std::chrono::steady_clock::now() + timeout);
     };
     ASSIGN_OR_RETURN(cli::KafkaClient before, connect());
-    const cli::NewTopic topic{.name = burst.topic, .partitions = burst.partitions};
+    // The producer is not idempotent, so a leader change could duplicate its batches in flight.
+    const cli::NewTopic topic{.name = burst.topic,
+                              .partitions = burst.partitions,
+                              .configs = {{config::balancer_mode, "off"}}};
     RETURN_IF_ERROR(cli::create_topic(before, topic, true).status());
     RETURN_IF_ERROR(before.retry([&] { return cli::check_topic_ready(before, topic.name); }));
     RETURN_IF_ERROR(produce_burst(clients, burst, interrupted));

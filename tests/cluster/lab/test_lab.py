@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 import threading
@@ -81,6 +82,14 @@ def test_leaders_are_balanced_after_a_failover(lab):
     result, _ = lab("option balancer.settle.ms=1000\nload 1s\nkill the leader\nwait until it shows\nheal\n"
                     "wait until balanced, at most 2m\nload 1s\nexpect leader spread <= 1\n", "--rate", 100)
     assert result.code == OK, result
+
+
+def test_a_burst_goes_to_a_topic_that_the_balancer_leaves_alone(lab, tmp_path):
+    """The lab deletes the topic, so only the metadata log still has its config."""
+    result, _ = lab("send a bulk of 8 MB\n", "--rate", 100, "--keep", tmp_path / "kept")
+    assert result.code == OK, result
+    logs = b"".join(path.read_bytes() for path in tmp_path.glob("kept/cluster/broker-*/data/store/*.log"))
+    assert re.search(rb"balancer\.mode.{1,4}off", logs, re.DOTALL)
 
 
 def test_a_new_controller_is_reached_although_no_lookup_ends(lab):
