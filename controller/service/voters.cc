@@ -4,6 +4,22 @@
 
 namespace controller {
 
+namespace {
+
+/// First confirms the majority: a voter that has just died still counts as heard. Without it the
+/// change could not commit, yet `old` would lose its vote and could not restore the majority.
+void replace(quorum::Quorum& quorum, const raft::Member& old, const Application& application) {
+    quorum.read([&quorum, old, application](bool confirmed) {
+        if (!confirmed || quorum.raft().hears(old)) return;
+        const auto& [member, address, controller] = application;
+        // At once, so that no other leader finds it half done. A mere broker gets no vote.
+        if (controller) (void)quorum.change(raft::Replace{old, member, address});
+        else (void)quorum.change(raft::Remove{old});
+    });
+}
+
+}  // namespace
+
 base::Status Voters::apply(const quorum::Quorum& quorum, const Application& application,
                            bool founding) {
     const raft::Member& member = application.member;
@@ -22,10 +38,7 @@ bool Voters::step(quorum::Quorum& quorum, const Wanted& wanted) {
     const auto& [member, address, controller] = wanted.application;
     const auto there = configuration.find_id(member.id);
     if (there && *there != member) {
-        if (quorum.raft().hears(*there)) return false;
-        // At once, so that no other leader finds it half done. A mere broker gets no vote.
-        if (controller) (void)quorum.change(raft::Replace{*there, member, address});
-        else (void)quorum.change(raft::Remove{*there});
+        if (!quorum.raft().hears(*there)) replace(quorum, *there, wanted.application);
         return false;
     }
     if (!there) {

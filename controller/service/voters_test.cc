@@ -245,6 +245,22 @@ TEST_F(VotersTest, NobodyTakesThePlaceOfWhoIsAlive) {
     EXPECT_EQ(configuration(), there);
 }
 
+TEST_F(VotersTest, AVoterIsNotReplacedAfterASecondOneHasDied) {
+    found(3, 3);
+    lead(0);
+    run(milliseconds{500});
+    const auto before = configuration();
+    kill(1);
+    until([&] { return !at(0).raft().hears(self(1)); }, "node 1 does not time out");
+    kill(2);
+    ASSERT_TRUE(at(0).apply({{1, {77, 77}}, address(1), true}).ok());
+    run(milliseconds{2000});
+    EXPECT_EQ(at(0).configuration(), before);
+
+    start(1);
+    until([&] { return active(0) || active(1); }, "the old disk does not restore the majority");
+}
+
 TEST_F(VotersTest, WhoWasRemovedDoesNotVoteByItself) {
     found(3, 3);
     lead(0);
