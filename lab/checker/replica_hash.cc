@@ -56,7 +56,7 @@ class Blocks {
 };
 
 base::Status add_segment(const io::File& file, ReplicaSummary& summary, Blocks& blocks,
-                         Compaction& compaction) {
+                         Compaction& compaction, std::optional<base::Offset> limit) {
     storage::Scan scan(file, 0, file.size(), storage::Scan::Depth::headers);
     while (true) {
         ASSIGN_OR_RETURN(const bool more, scan.next());
@@ -67,7 +67,8 @@ base::Status add_segment(const io::File& file, ReplicaSummary& summary, Blocks& 
                                    std::to_string(summary.end));
         ASSIGN_OR_RETURN(const base::Bytes batch,
                          storage::read_batch(file, scan.position(), scan.size()));
-        blocks.add(scan.header().base_offset(), batch);
+        if (!limit || scan.header().base_offset() < *limit)
+            blocks.add(scan.header().base_offset(), batch);
         summary.end = scan.header().next_offset();
         ++summary.batches;
         summary.compacted |= compaction.shows(scan.header());
@@ -78,7 +79,8 @@ base::Status add_segment(const io::File& file, ReplicaSummary& summary, Blocks& 
 
 base::Result<ReplicaSummary> hash_replica(io::Disk& disk, const std::string& directory,
                                           base::Offset block_offsets,
-                                          base::Function<void(base::Offset, uint64_t)> block) {
+                                          base::Function<void(base::Offset, uint64_t)> block,
+                                          std::optional<base::Offset> limit) {
     ASSIGN_OR_RETURN(const auto names, disk.list(directory));
     std::vector<base::Offset> bases;
     for (const std::string& name : names)
@@ -95,9 +97,13 @@ base::Result<ReplicaSummary> hash_replica(io::Disk& disk, const std::string& dir
                                    std::to_string(out.end));
         out.end = std::max(out.end, base);
         ASSIGN_OR_RETURN(const auto file, disk.open(path, io::Open::read_only));
-        RETURN_IF_ERROR(add_segment(*file, out, blocks, compaction));
+        RETURN_IF_ERROR(add_segment(*file, out, blocks, compaction, limit));
     }
     blocks.end();
+    if (limit && out.end > *limit) {
+        out.skipped_offsets = out.end - *limit;
+        out.end = *limit;
+    }
     return out;
 }
 

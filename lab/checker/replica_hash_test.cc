@@ -13,9 +13,11 @@ class ReplicaHashTest : public storage::LogTest {
   protected:
     using Blocks = std::map<base::Offset, uint64_t>;
 
-    base::Result<ReplicaSummary> hash(base::Offset block, Blocks& into) {
-        return hash_replica(*disk, "data/topic-0", block,
-                            [&](base::Offset begin, uint64_t hash) { into[begin] = hash; });
+    base::Result<ReplicaSummary> hash(base::Offset block, Blocks& into,
+                                      std::optional<base::Offset> limit = std::nullopt) {
+        return hash_replica(
+            *disk, "data/topic-0", block,
+            [&](base::Offset begin, uint64_t hash) { into[begin] = hash; }, limit);
     }
 };
 
@@ -52,6 +54,29 @@ TEST_F(ReplicaHashTest, DiffersOnlyWhereALogDiffers) {
     EXPECT_EQ(before[0], after[0]);
     EXPECT_NE(before[10], after[10]);
     EXPECT_EQ(before[20], after[20]);
+}
+
+TEST_F(ReplicaHashTest, RecordsFromTheLimitOnAreCountedButNotHashed) {
+    open();
+    append_many(15);
+    Blocks before;
+    ASSERT_TRUE(hash(10, before).ok());
+    append_many(7);
+    Blocks after;
+    const auto summary = hash(10, after, 15);
+    ASSERT_TRUE(summary.ok()) << summary.status();
+    EXPECT_EQ(summary->end, 15);
+    EXPECT_EQ(summary->skipped_offsets, 7);
+    EXPECT_EQ(before, after);
+}
+
+TEST_F(ReplicaHashTest, ALimitHidesNeitherAShortLogNorDamage) {
+    open();
+    append_many(10);
+    Blocks blocks;
+    EXPECT_EQ(hash(10, blocks, 15)->end, 10);
+    disk->flip_bit(path(4), 100, 3);
+    EXPECT_TRUE(absl::IsDataLoss(hash(10, blocks, 2).status()));
 }
 
 TEST_F(ReplicaHashTest, ALogWhoseTransactionsHaveLostTheirBitIsCompacted) {

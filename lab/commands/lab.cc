@@ -161,9 +161,10 @@ struct Hash {
     int64_t block_offsets = 1000;
 
     base::Status run() const {
-        ASSIGN_OR_RETURN(const uint32_t partitions,
-                         hash_replicas(directory, node, run_number, history, {}, block_offsets));
-        std::printf("hashed %s\n", cli::counted(partitions, "partition").c_str());
+        ASSIGN_OR_RETURN(
+            const HashCounts counts,
+            hash_replicas(directory, node, run_number, history, {.block_offsets = block_offsets}));
+        std::printf("hashed %s\n", cli::counted(counts.partitions, "partition").c_str());
         return base::ok();
     }
 };

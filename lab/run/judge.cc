@@ -79,7 +79,8 @@ void judge(const Scenario& scenario, const Report& report, const Ending& ending,
         run.verdict = Verdict::broken;
         const Violation& first = run.anomalies.front();
         run.why = first.anomaly + ": " + first.meaning;
-        if (first.partition.empty()) run.why += ": " + first.detail;
+        for (const std::string& part : {first.partition, first.detail})
+            if (!part.empty()) run.why += ": " + part;
         if (run.anomaly_count > 1)
             run.why += "; " + cli::counted(static_cast<int64_t>(run.anomaly_count), "case");
     } else if (!run.why.empty()) {

@@ -102,6 +102,7 @@ TEST_F(JudgeTest, AnomaliesBeforeAnInterruptionCount) {
     run_.anomalies.push_back({.anomaly = "duplicate", .partition = "lab-0"});
     EXPECT_EQ(verdict({.is_external = true, .cut_short = true}), Verdict::broken);
     EXPECT_THAT(run_.why, HasSubstr("duplicate"));
+    EXPECT_THAT(run_.why, HasSubstr("lab-0"));
     EXPECT_EQ(run_.anomaly_count, 1U);
 }
 

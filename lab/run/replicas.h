@@ -1,20 +1,38 @@
 #pragma once
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "base/ids.h"
 #include "base/status.h"
 #include "base/uuid.h"
+#include "cli/terminal/common.h"
 
 namespace lab {
 
+using HashLimits = std::map<std::string, base::Offset>;  // by the name of a partition's directory
+
+struct HashOptions {
+    base::Offset block_offsets = 1000;
+    /// The cluster itself deletes their oldest records from its disks.
+    std::vector<base::Uuid> pruned_topics{};
+    HashLimits limits{};  // other partitions are hashed to their end
+};
+
+struct HashCounts {
+    uint32_t partitions = 0;
+    int64_t skipped_offsets = 0;  // at or above the limits
+};
+
+/// The high watermarks of the internal topics. Brokers write to these without any client, for
+/// example when a session expires, and may do so after a follower has shut down.
+base::Result<HashLimits> internal_topic_limits(const cli::Common& cluster);
+
 /// Writes a history with the hashes of all partitions in one log directory of a stopped node, so
-/// that the checker can compare replicas. Returns the number of partitions. The cluster itself
-/// deletes the oldest records of `pruned_topics` from its disks.
-base::Result<uint32_t> hash_replicas(const std::string& directory, uint32_t node,
-                                     uint64_t run_number, const std::string& history,
-                                     const std::vector<base::Uuid>& pruned_topics,
-                                     base::Offset block_offsets);
+/// that the checker can compare replicas.
+base::Result<HashCounts> hash_replicas(const std::string& directory, uint32_t node,
+                                       uint64_t run_number, const std::string& history,
+                                       const HashOptions&);
 
 }  // namespace lab

@@ -313,28 +313,41 @@ class Runner {
         const bool is_in_sync =
             ending_.status.ok() || target_->is_settled(all_in_sync(watch_->now())).value_or(false);
         watch_.reset();
+        // Only whole blocks are compared, and a tiered log has few records on disk.
+        HashOptions options{.block_offsets = scenario_.bucket ? 50 : 1000,
+                            .pruned_topics = pruned_topics_};
+        // Without limits, whole logs are compared.
+        if (is_in_sync && !target_->is_external())
+            options.limits = internal_topic_limits(target_->clients()).value_or(HashLimits{});
         // An in-sync replica receives the last writes with its next fetch.
         std::this_thread::sleep_for(std::chrono::milliseconds(500));
-        std::vector<std::string> histories{clients};
         const auto data = target_->end();
         if (!data.ok() && !absl::IsInternal(ending_.status)) ending_.status = data.status();
         if (ending_.status.ok() && scenario_.backups) ending_.status = verify_backup();
-        if (!data.ok() || !is_in_sync) return check_files(histories);
-        // Only whole blocks are compared, and a tiered log has few records on disk.
-        const base::Offset block_offsets = scenario_.bucket ? 50 : 1000;
-        for (const Target::Data& one : *data) {
+        if (!data.ok() || !is_in_sync) return check_files({clients});
+        return check_with_replicas(clients, *data, options);
+    }
+
+    base::Result<Report> check_with_replicas(const std::string& clients,
+                                             const std::vector<Target::Data>& data,
+                                             const HashOptions& options) {
+        std::vector<std::string> histories{clients};
+        int64_t skipped = 0;
+        for (const Target::Data& one : data) {
             histories.push_back(in_folder("replicas-" + std::to_string(one.broker)));
-            const base::Status hashed =
-                hash_replicas(one.directory, static_cast<uint32_t>(one.broker), settings_.seed,
-                              histories.back(), pruned_topics_, block_offsets)
-                    .status();
+            const auto hashed = hash_replicas(one.directory, static_cast<uint32_t>(one.broker),
+                                              settings_.seed, histories.back(), options);
             // The full disk is the lab's problem, not the cluster's.
-            if (absl::IsResourceExhausted(hashed)) return hashed;
+            if (absl::IsResourceExhausted(hashed.status())) return hashed.status();
             // An unreadable log is a broken promise too.
             if (!hashed.ok())
                 ending_.status = base::internal("the log of broker " + std::to_string(one.broker) +
-                                                ": " + base::message(hashed));
+                                                ": " + base::message(hashed.status()));
+            else skipped = std::max(skipped, hashed->skipped_offsets);
         }
+        if (skipped > 0)
+            screen_.note("not compared: up to " + cli::counted(skipped, "record") +
+                         " per broker, written to internal topics after the run");
         return check_files(histories);
     }
 
@@ -360,7 +373,7 @@ class Runner {
     std::unique_ptr<Watch> watch_;
     std::unique_ptr<load::Load> load_;
     Ending ending_{.is_external = settings_.against.has_value()};
-    std::vector<base::Uuid> pruned_topics_;  // see hash_replicas()
+    std::vector<base::Uuid> pruned_topics_;  // see HashOptions
     Observations observations_;
     Run run_;
 };
