@@ -113,8 +113,21 @@ void MetadataFollower::next() {
     if (strays_removed_) return discard_strays();
     open_again_due_ = false;
     if (again) return open_again();
+    merge_overdue_changes();
     if (busy_) return open_partitions();
     if (stopped_) std::exchange(stopped_, nullptr)();
+}
+
+/// Each change takes several turns of every shard, so a busy broker would fall ever further behind.
+/// Changes whose handovers have not timed out yet stay separate.
+void MetadataFollower::merge_overdue_changes() {
+    const auto end = std::ranges::find_if(changes_, [now = home_.now()](const Change& change) {
+        return change.handover_deadline >= now;
+    });
+    if (end - changes_.begin() < 2) return;
+    const auto last = std::prev(end);
+    last->delta = metadata::Delta::between(changes_.front().delta->base(), last->image);
+    changes_.erase(changes_.begin(), last);
 }
 
 void MetadataFollower::discard_strays() {

@@ -99,6 +99,7 @@ class MetadataFollower {
     };
 
     void next();
+    void merge_overdue_changes();
     void discard_strays();
     void opened(const base::TopicPartition&, const base::Status&);
     void retry_unreadable();

@@ -172,6 +172,53 @@ TEST_F(MetadataFollowerTest, WhatNeverComesIsWaitedForNoLongerThanAsked) {
     EXPECT_EQ(ran.back(), "patient");
 }
 
+class MetadataBacklogTest : public MetadataFollowerTest {
+  protected:
+    MetadataBacklogTest() {
+        create({1});
+        shards.settle();
+        produce();
+        follower->on_progress([this](int64_t index) { applied.push_back(index - first); });
+        first = image->position().index + 1;
+        // Opening this log blocks all later changes until the shards settle.
+        decide(
+            {metadata::topic_record("other", other), metadata::partition_record(other, row({1}))});
+    }
+    ~MetadataBacklogTest() override {
+        if (const auto found = partitions->find({other, 0}); found.ok()) (*found)->abandon();
+    }
+
+    const base::TopicId other{3, 4};
+    int64_t first = 0;
+    std::vector<int64_t> applied;
+};
+
+TEST_F(MetadataBacklogTest, OverdueChangesAreMergedAndRecentOnesAreNot) {
+    for (int i = 0; i < 100; ++i) assign({1, 2 + i % 2});
+    bool notified = false;
+    follower->when_at(first + 50, shards.at(0), [&] { notified = true; });
+    shards.pass(milliseconds(1001));
+    assign({1, 2});
+    assign({1});
+    shards.settle();
+    EXPECT_EQ(applied, (std::vector<int64_t>{0, 100, 101, 102}));
+    EXPECT_TRUE(notified);
+    EXPECT_EQ(partition().log().end(), 1);
+}
+
+TEST_F(MetadataBacklogTest, AMergedChangeHasTheEffectsOfAllItsParts) {
+    decide({metadata::remove_topic_record(other)});
+    assign({2, 1});
+    assign({1, 2});
+    shards.pass(milliseconds(1001));
+    take_over();
+    EXPECT_EQ(applied, (std::vector<int64_t>{0, 3}));
+    EXPECT_FALSE(partitions->find({other, 0}).ok());
+    EXPECT_EQ(partition().leader_epoch(), 2);
+    produce();
+    EXPECT_EQ(partition().log().end(), 2);
+}
+
 TEST_F(MetadataFollowerTest, StoppingLeavesNoTimer) {
     follower->when_at(
         8, shards.at(0), [] {}, milliseconds(500));
