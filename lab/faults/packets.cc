@@ -98,9 +98,9 @@ base::Status Packets::throttle(const std::vector<uint16_t>& ports, int megabytes
         "qdisc add dev lo root handle 1: htb",
         "class add dev lo parent 1: classid 1:1 htb quantum 65536 rate " +
             std::to_string(megabytes_per_second) + "mbps",
-        // A queue of 100 ms, so that heartbeats still arrive in time.
-        "qdisc add dev lo parent 1:1 bfifo limit " +
-            std::to_string(megabytes_per_second * 100'000)};
+        // Large enough to drop nothing: a loss stalls one connection, so its follower is slower
+        // than the others. The delay stays short, because TCP queues few packets per socket.
+        "qdisc add dev lo parent 1:1 bfifo limit 64mb"};
     for (const uint16_t port : ports)
         for (const std::string end : {"sport ", "dport "})
             commands.push_back("filter add dev lo parent 1: protocol ip u32 match ip " + end +
