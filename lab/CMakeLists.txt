@@ -47,7 +47,7 @@ moldau_library(lab
         shims/power_loss.cc
     APART ${lab_texts}
     DEPS
-        base identity io kafka metadata lab_load cli absl::time nlohmann_json::nlohmann_json)
+        base identity io kafka metadata replication lab_load cli absl::time nlohmann_json::nlohmann_json)
 
 # Generated histories, and corruptions of them that the checker must detect.
 moldau_library(lab_sim

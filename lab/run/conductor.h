@@ -44,8 +44,6 @@ class Conductor {
     const std::string& leaderless() const { return leaderless_.finding(); }
     /// At the end of a run without errors.
     const Placement& placement() const { return placement_; }
-    /// The id of the share coordinator's topic, if it existed at the end.
-    std::optional<base::Uuid> share_state_topic() const { return share_state_topic_; }
 
   private:
     /// How long a fault, or its end, may take to become observable.
@@ -163,7 +161,6 @@ class Conductor {
     std::optional<size_t> last_start_;  // index in steps(); unset by a heal
     LeaderlessTimer leaderless_;
     Placement placement_;
-    std::optional<base::Uuid> share_state_topic_;
 };
 
 }  // namespace lab

@@ -1,21 +1,16 @@
 #include "lab/run/replicas.h"
 
-#include "base/uuid.h"
 #include "cli/cluster/offsets.h"
 #include "io/posix_disk.h"
 #include "lab/checker/history_files.h"
 #include "lab/checker/replica_hash.h"
+#include "metadata/internal_topics.h"
+#include "replication/partitions.h"
 
 namespace lab {
 namespace {
 
-/// "QyfQS8dCQ-uDpQ2wFrXMvg.3": the directory of a partition.
-bool is_of_a_partition(const std::string& name) {
-    const size_t dot = name.find('.');
-    return dot != std::string::npos && base::Uuid::parse(name.substr(0, dot)) &&
-           dot + 1 < name.size() &&
-           name.find_first_not_of("0123456789", dot + 1) == std::string::npos;
-}
+using replication::Partitions;
 
 std::optional<base::Offset> limit_of(const HashLimits& limits, const std::string& name) {
     const auto found = limits.find(name);
@@ -25,20 +20,22 @@ std::optional<base::Offset> limit_of(const HashLimits& limits, const std::string
 
 }  // namespace
 
-base::Result<HashLimits> internal_topic_limits(const cli::Common& cluster) {
+base::Status add_internal_topics(const cli::Common& cluster, HashOptions& options) {
     ASSIGN_OR_RETURN(auto client, cli::KafkaClient::connect(cluster));
     ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
-    HashLimits out;
+    for (const cli::Topic& topic : metadata.topics)
+        if (topic.name == ::metadata::share_state_topic)
+            options.pruned_topics.push_back(topic.topic_id);
     for (const cli::Topic& topic : metadata.topics) {
         if (!topic.is_internal) continue;
         ASSIGN_OR_RETURN(const auto partitions, cli::select_partitions({topic}));
         ASSIGN_OR_RETURN(const auto listing,
                          cli::list_available_offsets(client, {.partitions = partitions}));
         for (const auto& [partition, offsets] : listing.resolved)
-            out[topic.topic_id.to_string() + "." + std::to_string(partition.second)] =
+            options.limits[Partitions::directory_name({topic.topic_id, partition.second})] =
                 offsets.high_watermark;
     }
-    return out;
+    return base::ok();
 }
 
 base::Result<HashCounts> hash_replicas(const std::string& directory, uint32_t node,
@@ -51,7 +48,7 @@ base::Result<HashCounts> hash_replicas(const std::string& directory, uint32_t no
     const std::string prefix = directory + "/";
     HashCounts counts;
     for (const std::string& name : names) {
-        if (!is_of_a_partition(name)) continue;
+        if (!Partitions::parse_directory_name(name)) continue;
         Event named{.op = Op::name_partition, .partition = counts.partitions++, .name = name};
         for (const base::Uuid& topic : options.pruned_topics)
             if (name.starts_with(topic.to_string())) named.flags = flag::pruned;

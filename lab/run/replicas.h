@@ -25,9 +25,10 @@ struct HashCounts {
     int64_t skipped_offsets = 0;  // at or above the limits
 };
 
-/// The high watermarks of the internal topics. Brokers write to these without any client, for
-/// example when a session expires, and may do so after a follower has shut down.
-base::Result<HashLimits> internal_topic_limits(const cli::Common& cluster);
+/// Limits the internal topics to their high watermarks. Brokers write to these without any client,
+/// for example when a session expires, and may do so after a follower has shut down. Also marks the
+/// share state topic as pruned.
+base::Status add_internal_topics(const cli::Common& cluster, HashOptions&);
 
 /// Writes a history with the hashes of all partitions in one log directory of a stopped node, so
 /// that the checker can compare replicas.

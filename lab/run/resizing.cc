@@ -12,7 +12,6 @@
 #include "config/balancer_options.h"
 #include "lab/cluster/placement.h"
 #include "lab/run/conductor.h"
-#include "metadata/internal_topics.h"
 
 namespace lab {
 namespace {
@@ -151,8 +150,6 @@ base::Status Conductor::finish() {
     base::Status counted = send_request([&](cli::KafkaClient& client) -> base::Status {
         ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
         placement_ = placement_of(metadata, all());
-        for (const auto& topic : metadata.topics)
-            if (topic.name == ::metadata::share_state_topic) share_state_topic_ = topic.topic_id;
         return base::ok();
     });
     // After any other error only the expectations that need the counts are missed.

@@ -270,7 +270,6 @@ class Runner {
         ending_.leaderless = conductor.leaderless();
         run_.steps = conductor.steps();
         run_.placement = conductor.placement();
-        if (const auto topic = conductor.share_state_topic()) pruned_topics_.push_back(*topic);
         run_.seconds = recorder.now();
         if (!ending_.cut_short) {
             recorder.set_activity("reading everything once more");
@@ -318,7 +317,7 @@ class Runner {
                             .pruned_topics = pruned_topics_};
         // Without limits, whole logs are compared.
         if (is_in_sync && !target_->is_external())
-            options.limits = internal_topic_limits(target_->clients()).value_or(HashLimits{});
+            add_internal_topics(target_->clients(), options).IgnoreError();
         // An in-sync replica receives the last writes with its next fetch.
         std::this_thread::sleep_for(std::chrono::milliseconds(500));
         const auto data = target_->end();

@@ -45,6 +45,15 @@ def fetch(connection, topic, offset, **how):
     return error, high_watermark, answer.blob()
 
 
+def commit(connection: Connection, group: str, topic: str, offset: int, epoch: int = -1, metadata: str = "") -> bool:
+    """Whether the broker accepted this offset for partition 0, sent without group membership."""
+    response = connection.call(Body("OffsetCommit", 6).string(group).i32(-1).string("").array(
+        [topic], lambda b, t: b.string(t).array([0], lambda b, p: b.i32(p).i64(offset).i32(epoch).string(metadata))))
+    response.i32()
+    results = response.array(lambda a: (a.string(), a.array(lambda a: (a.i32(), a.i16()))))
+    return bool(results == [(topic, [(0, 0)])])
+
+
 def create_topics(connection, *names, partitions=1):
     """The error of each."""
     body = Body("CreateTopics", 2).array(

@@ -189,12 +189,7 @@ def commit(connection: Connection, group: str, topic: str, offset: int, epoch: i
     """Commits a position in partition 0 of a cluster with one broker, without being a member."""
     def is_committed() -> bool:
         connection.call(Body("FindCoordinator", 0).string(group))
-        response = connection.call(Body("OffsetCommit", 6).string(group).i32(-1).string("").array(
-            [topic], lambda b, t: b.string(t).array(
-                [0], lambda b, p: b.i32(p).i64(offset).i32(epoch).string(metadata))))
-        response.i32()
-        results = response.array(lambda a: (a.string(), a.array(lambda a: (a.i32(), a.i16()))))
-        return bool(results == [(topic, [(0, 0)])])
+        return calls.commit(connection, group, topic, offset, epoch, metadata)
 
     wait_until(is_committed, f"{group} commits")
 

@@ -7,16 +7,10 @@ import json
 import time
 
 from tests.harness.command import OK, moldau
-from tests.support.wire import Body, Connection
+from tests.support import calls
+from tests.support.wire import Connection
 
 GROUPS = [f"late-{number}" for number in range(4)]
-
-
-def commit(connection, group, offset):
-    response = connection.call(Body("OffsetCommit", 5).string(group).i32(-1).string("").array(
-        ["lab"], lambda b, t: b.string(t).array([0], lambda b, p: b.i32(p).i64(offset).string(""))))
-    response.i32()
-    return response.array(lambda a: (a.string(), a.array(lambda a: (a.i32(), a.i16())))) == [("lab", [(0, 0)])]
 
 
 def keep_committing(broker_folder, group, run):
@@ -26,7 +20,7 @@ def keep_committing(broker_folder, group, run):
         with contextlib.suppress(OSError, json.JSONDecodeError):
             port = json.loads((broker_folder / "launch.json").read_text(encoding="utf-8"))["port"]
             with Connection(port) as connection:
-                while commit(connection, group, accepted):
+                while calls.commit(connection, group, "lab", accepted):
                     accepted += 1
         time.sleep(0.02)
     return accepted
