@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -28,6 +29,7 @@ class Pace {
         if (!write_ || position < write_->position) return;
         const int64_t last = lateness(min_delay, now);
         late_for_ = last > 0 ? late_for_ + last : 0;
+        max_peer_delay_ = last > 0 ? max_peer_delay() : 0;
         write_.reset();
     }
     /// Stops timing the write, because the caller was paused and its time says nothing.
@@ -36,6 +38,10 @@ class Pace {
     /// How long the latest writes have taken in total, as far back as all were late.
     int64_t late_for(int64_t min_delay, int64_t now) const {
         return late_for_ + lateness(min_delay, now);
+    }
+    /// The longest that the peers took for one of those writes, or for the timed one.
+    int64_t max_peer_delay() const {
+        return std::max(max_peer_delay_, write_ ? write_->peers_took.value_or(0) : 0);
     }
 
   private:
@@ -53,6 +59,7 @@ class Pace {
 
     std::optional<Write> write_;
     int64_t late_for_ = 0;
+    int64_t max_peer_delay_ = 0;
 };
 
 }  // namespace base

@@ -86,6 +86,23 @@ TEST_F(PaceTest, NobodyLeavesWhileAllAreSlowOrOnlyNowAndThen) {
     EXPECT_EQ(core.row().version, 1);
 }
 
+TEST_F(PaceTest, OnASaturatedNetworkOnlyALastingDelayRemovesAFollower) {
+    for (int i = 0; i < 20; ++i) write(i % 2 == 0 ? 300 : 1500, 2500);
+    ASSERT_EQ(core.row().version, 1);
+    for (int i = 0; i < 3; ++i) write(500, 2000);
+    ASSERT_EQ(core.row().version, 1);
+    write(500, 2000);
+    EXPECT_EQ(isr(), (Ids{me, b}));
+}
+
+TEST_F(PaceTest, TheEndOfSaturationRemovesNoFollowerAndRestoresTheLimit) {
+    write(500, 2500);
+    write(5, 10);
+    ASSERT_EQ(core.row().version, 1);
+    write(5, 2000);
+    EXPECT_EQ(isr(), (Ids{me, b}));
+}
+
 TEST_F(PaceTest, APausedLeaderBlamesNoFollower) {
     append(1);
     acknowledge(b, 1, 1);

@@ -33,7 +33,7 @@ struct Options {
     /// The minimum delay of an acknowledgement that is late (replica.slow.threshold.ms, see
     /// base::Pace). 0: none is.
     InstantMs slow_ms = 500;
-    /// A follower leaves the ISR once it has been late for so long,
+    /// A follower leaves the ISR once it has been late for at least this long,
     InstantMs slow_for_ms = 2'000;
     /// and stays out until it has not been late for such a period.
     base::Backoff probation{10'000, 300'000};
