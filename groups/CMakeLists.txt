@@ -35,11 +35,12 @@ moldau_together(group_sim_parts)
 moldau_use_headers(group_sim_parts moldau_headers)
 target_link_libraries(group_sim_parts PUBLIC moldau_options moldau_sim moldau_kafka)
 
+set(consumer_group_sim_regressions --seeds 1591031044375929)
 foreach(name group_sim consumer_group_sim share_group_sim)
     add_executable(${name} sim/${name}.cc)
     moldau_use_headers(${name} moldau_headers)
     target_link_libraries(${name} PRIVATE group_sim_parts moldau_groups)
-    moldau_run(${name} sim ${MOLDAU_SEEDS})
+    moldau_run(${name} sim ${MOLDAU_SEEDS} ${${name}_regressions})
 endforeach()
 
 # A copy of the core with faults that can be switched on; see mutants/mutants.txt.

@@ -128,6 +128,28 @@ TEST_F(GroupTest, OnlyEmptyGroupsAreDeleted) {
         << "should the tombstone fail, the log stays in order";
 }
 
+TEST_F(GroupTest, AFailedDeletionRestoresTheGroupDespiteAPendingMember) {
+    leave(stable({{.version = 3}})[0]);
+    persist();
+    take(groups.delete_group(now(), "g", ++last));
+    ASSERT_EQ(join_error(join({.version = 5})), ErrorCode::member_id_required);
+    persist(ErrorCode::not_enough_replicas);
+    pass(600'000);
+    ASSERT_NE(groups.find("g"), nullptr) << "the log still has it";
+    EXPECT_EQ(group().generation(), 2);
+}
+
+TEST_F(GroupTest, AFailedDeletionRestoresTheGroupDespiteAnOffsetCommit) {
+    leave(stable({{.version = 3}})[0]);
+    persist();
+    take(groups.delete_group(now(), "g", ++last));
+    commit("", -1);
+    persist(ErrorCode::not_enough_replicas);
+    persist(ErrorCode::not_enough_replicas);
+    ASSERT_NE(groups.find("g"), nullptr) << "the log still has it";
+    EXPECT_EQ(group().generation(), 2);
+}
+
 /// Both were asked for at once, and the tombstones of the positions came to the log first.
 TEST_F(GroupTest, ADeletedGroupOfADeletedTopicStaysAway) {
     const auto ids = stable({{.version = 3}});

@@ -161,9 +161,10 @@ Effects Groups::persisted(Now now, WriteId id, ErrorCode error) {
     if (node.empty()) return std::move(turn.effects);
     auto& waiting = node.mapped();
     if (error != ErrorCode::none) {
-        // A classic group that has taken the id overwrites a classic one's record. Of any other
-        // kind the records would stay; then the id is held only by a placeholder for offsets.
-        if (waiting.removed && (!groups_.contains(waiting.group) ||
+        // Only a classic group that has had a member overwrites the deleted group's record. One
+        // without a protocol type writes none, and would be forgotten while the log has the old.
+        const auto* successor = find(waiting.group);
+        if (waiting.removed && (successor == nullptr || !successor->protocol_type() ||
                                 !std::holds_alternative<classic::Group>(waiting.removed->kind())))
             replace(waiting.group, *std::move(waiting.removed));
         refuse_all(waiting.response, answer_for_failed_write(error));
