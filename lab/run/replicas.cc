@@ -22,7 +22,8 @@ std::optional<base::Offset> limit_of(const HashLimits& limits, const std::string
 
 base::Status add_internal_topics(const cli::Common& cluster, HashOptions& options) {
     ASSIGN_OR_RETURN(auto client, cli::KafkaClient::connect(cluster));
-    ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::nullopt));
+    ASSIGN_OR_RETURN(const auto metadata,
+                     client.retry([&] { return client.metadata(std::nullopt); }));
     for (const cli::Topic& topic : metadata.topics)
         if (topic.name == ::metadata::share_state_topic)
             options.pruned_topics.push_back(topic.topic_id);

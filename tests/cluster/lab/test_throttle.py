@@ -1,11 +1,9 @@
 """The lab's slow network, in a network namespace."""
 
 import json
-import subprocess
 
-from tests.harness.command import OK, environment
+from tests.harness.command import OK, moldau
 from tests.harness.namespaces import UNSHARE
-from tests.harness.paths import BINARY
 from tests.support.skips import require_namespaces
 
 # Records the counters before the lab removes the queue.
@@ -21,11 +19,10 @@ def test_a_slow_network_delays_packets_but_drops_none(tmp_path):
     (tmp_path / "scenario.lab").write_text("slow the network of all to 4 MB/s\nsend a bulk of 8 MB\nheal\n", "ascii")
     (tmp_path / "tc").write_text(TC, "utf-8")
     (tmp_path / "tc").chmod(0o755)
-    result = subprocess.run(
-        ["unshare", "--map-root-user", *UNSHARE, "sh", "-c", 'ip link set lo up && PATH="$PWD:$PATH" "$@"', "sh",
-         BINARY, "lab", "run", "--scenario", "scenario.lab", "--rate", "100"],
-        cwd=tmp_path, env=environment(), capture_output=True, text=True, timeout=300, check=False)
-    assert result.returncode == OK, result
+    isolated = ["unshare", "--map-root-user", *UNSHARE, "sh", "-c", 'ip link set lo up && PATH="$PWD:$PATH" "$@"', "sh"]
+    result = moldau("lab", "run", "--scenario", "scenario.lab", "--rate", 100,
+                    under=isolated, cwd=tmp_path, seconds=300)
+    assert result.code == OK, result
     queue, = json.loads((tmp_path / "counters.json").read_text("utf-8"))
     assert queue["overlimits"] > 0
     assert queue["drops"] == 0
