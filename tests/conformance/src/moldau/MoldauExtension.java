@@ -1,5 +1,6 @@
 package moldau;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,6 +48,13 @@ public final class MoldauExtension implements TestTemplateInvocationContextProvi
         }
     }
 
+    /** Some tests expect a timeout of 1 ms to expire before the offsets topic exists. This removes their race. */
+    private static ClusterConfig withoutOffsetsTopic(ClusterConfig config) {
+        var properties = new HashMap<>(config.serverProperties());
+        properties.put("offsets.topic.replication.factor", String.valueOf(config.numBrokers() + 1));
+        return ClusterConfig.builder(config).setServerProperties(properties).build();
+    }
+
     private static final class Invocation
         implements TestTemplateInvocationContext, BeforeEachCallback, AfterEachCallback, ParameterResolver {
         private final String name;
@@ -54,7 +62,8 @@ public final class MoldauExtension implements TestTemplateInvocationContextProvi
 
         Invocation(String name, ClusterConfig config) {
             this.name = name;
-            cluster = new Cluster(config, Main.folderOf(name));
+            boolean expectsTimeout = name.contains("WithShortInitializationTimeout");
+            cluster = new Cluster(expectsTimeout ? withoutOffsetsTopic(config) : config, Main.folderOf(name));
         }
 
         @Override
