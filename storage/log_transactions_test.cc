@@ -29,6 +29,24 @@ class LogTransactionsTest : public LogTest {
         EXPECT_TRUE(found.ok()) << found.status();
         return found.ok() ? *std::move(found) : std::vector<AbortedTransaction>{};
     }
+    void commit_many(int count) {
+        for (int i = 0; i < count; ++i) {
+            write(7, i);
+            commit(7);
+        }
+    }
+    /// The offsets of the stored snapshots that hold markers.
+    std::vector<base::Offset> snapshots_with_markers() const {
+        std::vector<base::Offset> out;
+        const auto visit = [&](std::string_view key, std::string_view row) {
+            if (!ProducerSnapshot::parse(row).value().ended.unreplicated.entries().empty())
+                out.push_back(parse_snapshot_key(id, key).value_or(-1));
+            return true;
+        };
+        EXPECT_TRUE(store->scan(snapshot_prefix(id), visit).ok());
+        return out;
+    }
+    using Offsets = std::vector<base::Offset>;
     using Found = std::vector<AbortedTransaction>;
 };
 
@@ -122,6 +140,33 @@ TEST_F(LogTransactionsTest, ARestartRestoresTransactionsWithoutReadingTheLog) {
     EXPECT_EQ(log->last_stable_offset(2002), 2000) << "the marker of 9 is at 2002";
     EXPECT_EQ(log->last_stable_offset(2003), 2000) << "that of 8 at 2003";
     EXPECT_EQ(log->last_stable_offset(2004), 2004);
+}
+
+TEST_F(LogTransactionsTest, SnapshotsDropMarkersThatAreReplicatedAndSynced) {
+    open();
+    commit_many(7);
+    ASSERT_TRUE(log->checkpoint(9).ok());
+    EXPECT_EQ(snapshots_with_markers(), (Offsets{5, 10})) << "nothing is synced";
+    sync();
+    ASSERT_TRUE(log->checkpoint(9).ok());
+    EXPECT_EQ(snapshots_with_markers(), Offsets{10}) << "the marker at 9 is not replicated";
+    ASSERT_TRUE(log->checkpoint(10).ok());
+    EXPECT_EQ(snapshots_with_markers(), Offsets{});
+
+    ASSERT_TRUE(log->truncate_to(5).ok());
+    EXPECT_EQ(log->last_stable_offset(5), 4) << "the snapshot keeps its open transaction";
+}
+
+TEST_F(LogTransactionsTest, SnapshotsFromBeforeARestartDropTheirMarkersInSteps) {
+    open();
+    commit_many(30);
+    crash();
+    open();
+    ASSERT_TRUE(log->checkpoint(59).ok());
+    EXPECT_GT(snapshots_with_markers().size(), 1u);
+    EXPECT_EQ(log->last_stable_offset(59), 58);
+    ASSERT_TRUE(log->checkpoint(60).ok());
+    EXPECT_EQ(snapshots_with_markers(), Offsets{});
 }
 
 TEST_F(LogTransactionsTest, TruncatingAMarkerReopensItsTransaction) {

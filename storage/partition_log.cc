@@ -110,6 +110,8 @@ PartitionLog::PartitionLog(Place place, const LogConfig& config, Recovered r)
         directory_dirty_ = false;
     }
     recovery_ = r.report;
+    const bool may_have_markers = producers_.format() > 1;
+    if (may_have_markers) unpruned_snapshots_ = snapshots_;
     remember({.producers = producers_, .ended = ended_});
 }
 

@@ -172,6 +172,8 @@ class PartitionLog final : public Log {
     void drop_snapshots_within(WriteBatch&, base::Offset base, base::Offset end);
     /// Nothing if it is missing or corrupt.
     base::Result<std::optional<ProducerSnapshot>> load_snapshot(base::Offset at) const;
+    /// Removes the transaction markers from stored snapshots once all of them are replicated.
+    void prune_snapshots(WriteBatch&);
     /// Chooses which producer snapshots to add and which nobody needs any more.
     void plan_snapshots(WriteBatch&);
     base::Status sync_all();
@@ -229,6 +231,8 @@ class PartitionLog final : public Log {
     Producers producers_;
     EndedTransactions ended_;
     std::set<base::Offset> snapshots_;  // stored, by offset
+    /// Those that may hold transaction markers. Some may have been removed since.
+    std::set<base::Offset> unpruned_snapshots_;
     SnapshotFiles snapshot_files_;
     RecentSnapshots recent_snapshots_;
     uint64_t bytes_since_snapshot_ = 0;

@@ -11,6 +11,8 @@ namespace {
 constexpr uint64_t snapshot_spacing_bytes = uint64_t{4} << 20;
 /// With many producers it reads more, so that their snapshots take no more writes than the records.
 constexpr uint64_t snapshot_spacing_per_producer_bytes = 128;
+/// Bounds the time that a checkpoint takes on its shard.
+constexpr int max_pruned_snapshots = 8;
 
 }  // namespace
 
@@ -56,6 +58,7 @@ void PartitionLog::put_snapshot(WriteBatch& batch, base::Offset at) {
     batch.put(snapshot_key(place_.id, at),
               snapshot_files_.row(place_, at, snapshot, place_.threads));
     snapshots_.insert(at);
+    if (!snapshot.ended.unreplicated.entries().empty()) unpruned_snapshots_.insert(at);
     bytes_since_snapshot_ = 0;
     remember(std::move(snapshot));
 }
@@ -105,9 +108,29 @@ base::Result<std::optional<ProducerSnapshot>> PartitionLog::load_snapshot(base::
     return *std::move(snapshot);
 }
 
+/// A follower that catches up stores thousands of markers with each segment.
+void PartitionLog::prune_snapshots(WriteBatch& batch) {
+    const auto last = unpruned_snapshots_.upper_bound(std::min(high_watermark_, written_back()));
+    auto it = unpruned_snapshots_.begin();
+    for (int count = 0; it != last && count < max_pruned_snapshots; ++it) {
+        if (!snapshots_.contains(*it)) continue;
+        ++count;
+        const std::string key = snapshot_key(place_.id, *it);
+        const auto text = place_.store->get(key);
+        if (!text.ok() || !*text) continue;
+        // Also fails for a row that names a file, which is too large to read here.
+        auto snapshot = ProducerSnapshot::parse(**text);
+        if (!snapshot.ok() || snapshot->ended.unreplicated.entries().empty()) continue;
+        snapshot->ended.unreplicated = {};
+        batch.put(key, snapshot->serialize());
+    }
+    unpruned_snapshots_.erase(unpruned_snapshots_.begin(), it);
+}
+
 /// Those at the beginning of a segment stay as long as it does, for truncation; of the others the
 /// newest that recovery may use, and one ahead of the recovery point that it may use soon.
 void PartitionLog::plan_snapshots(WriteBatch& batch) {
+    prune_snapshots(batch);
     snapshot_if_due(batch);
     auto usable = snapshots_.upper_bound(mark_.offset);
     if (usable == snapshots_.begin()) return;
