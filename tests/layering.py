@@ -104,6 +104,7 @@ ROOMS = {
 }
 # Beside the layers: these may include anything, and nothing includes them.
 OUTSIDE = ("bench", "examples", "tests")
+FOLDERS = [folder for folders in (*LAYERS, OUTSIDE) for folder in folders]
 
 # Code that knows no clock, disk, network, thread or randomness of its own: events and time come
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
@@ -172,17 +173,21 @@ def layer_of(folder):
     return level_of(folder, LAYERS)
 
 
+def folder_of(relative):
+    """Returns the innermost folder of LAYERS or OUTSIDE that holds the path, or None."""
+    return max((folder for folder in FOLDERS if relative.startswith(f"{folder}/")), key=len, default=None)
+
+
 def room_of(relative):
     """Of a file in a folder that has rooms."""
-    below = relative.split("/")[1:]
+    below = relative.removeprefix(f"{folder_of(relative)}/").split("/")
     return below[0] if len(below) > 1 else re.sub(r"(_test)?\.\w+$", "", below[0])
 
 
 def sources(root):
-    known = [folder for folders in LAYERS for folder in folders] + list(OUTSIDE)
-    for folder in known:
+    for folder in FOLDERS:
         for path in sorted((root / folder).rglob("*")):
-            if path.suffix in (".h", ".cc"):
+            if path.suffix in (".h", ".cc") and folder_of(path.relative_to(root).as_posix()) == folder:
                 yield folder, path
 
 
@@ -194,9 +199,9 @@ def include_violations(folder, text):
     if folder in OUTSIDE:
         return
     for match in INCLUDE.finditer(text):
-        target = match.group(1).split("/")[0]
+        target = folder_of(match.group(1))
         level = layer_of(target)
-        if target == folder or "/" not in match.group(1):
+        if target == folder:
             continue
         if target in OUTSIDE:
             yield match.start(), f"{folder} includes {match.group(1)}, which nothing may include"
@@ -213,7 +218,7 @@ def room_violations(folder, relative, text):
         yield 0, f"{room} is no room of {folder}: see ROOMS in tests/layering.py"
         return
     for match in INCLUDE.finditer(text):
-        if not match.group(1).startswith(f"{folder}/") or room_of(match.group(1)) == room:
+        if folder_of(match.group(1)) != folder or room_of(match.group(1)) == room:
             continue
         level = level_of(room_of(match.group(1)), ROOMS[folder])
         if level is None or level >= own:

@@ -15,9 +15,10 @@ def test_the_tree_keeps_to_its_layers():
 
 
 def test_the_layers_are_the_folders_of_the_build():
-    known = {folder for folders in layering.LAYERS for folder in folders} | set(layering.OUTSIDE)
-    built = {path.parent.name for path in HERE.parent.glob("*/CMakeLists.txt")} - {"build"}
-    assert built == known
+    assert all((HERE.parent / folder / "CMakeLists.txt").exists() for folder in layering.FOLDERS)
+    built = {path.relative_to(HERE.parent).as_posix()
+             for pattern in ("*/CMakeLists.txt", "*/*/CMakeLists.txt") for path in HERE.parent.glob(pattern)}
+    assert {layering.folder_of(path) for path in built if not path.startswith("build/")} == set(layering.FOLDERS)
 
 
 @pytest.mark.parametrize("pattern", layering.PURE)
