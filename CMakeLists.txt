@@ -25,9 +25,10 @@ else()
     set(only_on_demand EXCLUDE_FROM_ALL)
 endif()
 # The layers, lowest first; tests/layering.py holds the list of who may include whom.
-foreach(folder base proto security config io kafka metadata kafka_client storage/store storage tiering controller
-        replication coordination groups link share transactions registry backup broker client cli lab app bench examples
-        tests)
+foreach(folder common/base proto common/security common/config common/io common/kafka common/metadata
+        common/kafka_client storage/store storage storage/tiering controller replication services/coordination
+        services/groups services/link services/share services/transactions services/registry services/backup broker
+        client cli cli/lab cli/app bench examples tests)
     if(EXISTS ${CMAKE_SOURCE_DIR}/${folder}/CMakeLists.txt)
         add_subdirectory(${folder} ${only_on_demand})
     endif()

@@ -5,7 +5,7 @@ moldau_embed(console_files broker::console
     console/page/groups.js console/page/icon.svg console/page/messages.js console/page/topics.js
     console/page/charts.js console/page/forms.js console/page/security.js console/page/status.js
     console/page/balance.js console/page/topic_stats.js console/page/schemas.js console/page/links.js
-    ${CMAKE_SOURCE_DIR}/base/theme/theme.css)
+    ${CMAKE_SOURCE_DIR}/common/base/theme/theme.css)
 
 moldau_library(broker
     SOURCES

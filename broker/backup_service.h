@@ -2,9 +2,9 @@
 #include <chrono>
 #include <cstdint>
 
-#include "base/function.h"
-#include "base/status.h"
-#include "kafka/messages/backups.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/kafka/messages/backups.h"
 
 namespace broker {
 

@@ -2,11 +2,11 @@
 #include <cstdint>
 #include <memory>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/access/principal.h"
-#include "registry/core/state.h"
-#include "registry/formats/schema.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "services/registry/core/state.h"
+#include "services/registry/formats/schema.h"
 
 namespace http {
 struct Request;

@@ -3,10 +3,10 @@
 #include <filesystem>
 #include <map>
 
-#include "base/options.h"
-#include "config/group_settings.h"
-#include "config/view.h"
-#include "io/host.h"
+#include "common/base/options.h"
+#include "common/config/group_settings.h"
+#include "common/config/view.h"
+#include "common/io/host.h"
 
 namespace broker {
 

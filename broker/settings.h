@@ -6,18 +6,18 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "config/differences.h"
-#include "config/protocol.h"
-#include "config/server_properties.h"
-#include "groups/config.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/config/differences.h"
+#include "common/config/protocol.h"
+#include "common/config/server_properties.h"
+#include "common/metadata/image.h"
+#include "common/security/rights/authorizer.h"
+#include "common/security/rights/usage.h"
 #include "replication/scrub_options.h"
-#include "security/rights/authorizer.h"
-#include "security/rights/usage.h"
-#include "share/state/config.h"
+#include "services/groups/config.h"
+#include "services/share/state/config.h"
+#include "services/transactions/config.h"
 #include "storage/shared_sync.h"
-#include "transactions/config.h"
 
 namespace broker {
 

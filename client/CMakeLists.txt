@@ -2,14 +2,15 @@
 
 # Sources shared with the broker, compiled again as position-independent code.
 set(common
-    base/check.cc base/crc32c.cc base/file.cc base/pieces.cc base/protobuf.cc base/text_file.cc base/unicode.cc
-    base/utf8.cc base/varint.cc
-    io/transport/connection.cc
-    kafka/errors.cc
-    kafka/records/batch.cc kafka/records/codec_gzip.cc kafka/records/codec_lz4.cc kafka/records/codec_snappy.cc
-    kafka/records/codec_zstd.cc kafka/records/compression.cc kafka/records/partitioner.cc kafka/records/records.cc
-    security/identity/crypto.cc security/identity/jks.cc security/identity/key_formats.cc security/identity/keys.cc
-    security/identity/pem.cc security/identity/pkcs12.cc)
+    common/base/check.cc common/base/crc32c.cc common/base/file.cc common/base/pieces.cc common/base/protobuf.cc
+    common/base/text_file.cc common/base/unicode.cc common/base/utf8.cc common/base/varint.cc
+    common/io/transport/connection.cc
+    common/kafka/errors.cc
+    common/kafka/records/batch.cc common/kafka/records/codec_gzip.cc common/kafka/records/codec_lz4.cc
+    common/kafka/records/codec_snappy.cc common/kafka/records/codec_zstd.cc common/kafka/records/compression.cc
+    common/kafka/records/partitioner.cc common/kafka/records/records.cc
+    common/security/identity/crypto.cc common/security/identity/jks.cc common/security/identity/key_formats.cc
+    common/security/identity/keys.cc common/security/identity/pem.cc common/security/identity/pkcs12.cc)
 list(TRANSFORM common PREPEND ${CMAKE_SOURCE_DIR}/)
 
 add_library(moldau_client_parts OBJECT
@@ -62,6 +63,7 @@ moldau_test(client_test
         consumer/share_consumer_test.cc failover_test.cc
         producer/batch_test.cc producer/producer_test.cc producer/send_queue_test.cc producer/transaction_test.cc
         wire/messages_test.cc
-        ${CMAKE_SOURCE_DIR}/security/identity/key_fixture.cc ${CMAKE_SOURCE_DIR}/storage/producer_states.cc ${CMAKE_SOURCE_DIR}/storage/producers.cc
+        ${CMAKE_SOURCE_DIR}/common/security/identity/key_fixture.cc
+        ${CMAKE_SOURCE_DIR}/storage/producer_states.cc ${CMAKE_SOURCE_DIR}/storage/producers.cc
     DEPS client_parts client_common proto_services absl::flat_hash_map
     THREADS)

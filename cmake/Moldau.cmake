@@ -77,7 +77,7 @@ endif()
 
 # This header declares an internal function of fmt 9.
 if(fmt_VERSION_MAJOR EQUAL 9)
-    set(fmt_header <base/compiled_elsewhere.h>)
+    set(fmt_header <common/base/compiled_elsewhere.h>)
 endif()
 
 # moldau_headers(NAME [OPTIONS ...] [DEPS ...] [HEADERS ...])
@@ -106,9 +106,9 @@ function(moldau_headers name)
         execute_process(COMMAND dpkg-query --show ${compiler} libc6-dev libabsl-dev libfmt-dev libgmock-dev
                         OUTPUT_VARIABLE versions ERROR_QUIET)
         if(versions)
-            file(SHA256 ${CMAKE_SOURCE_DIR}/base/compiled_elsewhere.h own)
+            file(SHA256 ${CMAKE_SOURCE_DIR}/common/base/compiled_elsewhere.h own)
             set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
-                         ${CMAKE_SOURCE_DIR}/base/compiled_elsewhere.h)
+                         ${CMAKE_SOURCE_DIR}/common/base/compiled_elsewhere.h)
             file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/CMakeFiles/${name}.dir/${made}.sum
                  CONTENT "${name} ${arg_OPTIONS} ${headers} ${CMAKE_CXX_FLAGS} ${MOLDAU_SANITIZE}\n${versions}${own}" @ONLY)
         endif()
@@ -293,7 +293,7 @@ function(moldau_run name label)
 endfunction()
 
 # What simulations run that take their seeds as arguments; with a sanitizer fewer, for the reasons that
-# share_of() in base/sim/seed_tests.h gives.
+# share_of() in common/base/sim/seed_tests.h gives.
 set(MOLDAU_SEEDS --seeds 1..500)
 if(MOLDAU_SANITIZE STREQUAL "address")
     set(MOLDAU_SEEDS --seeds 1..100)

@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
-#include "base/time.h"
-#include "io/shard.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
 #include "replication/background_rate.h"
 
 namespace replication {

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "absl/random/random.h"
-#include "io/host.h"
-#include "io/process.h"
-#include "io/trusted_clock.h"
+#include "common/io/host.h"
+#include "common/io/process.h"
+#include "common/io/trusted_clock.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
 #include "storage/cleaner/swap.h"

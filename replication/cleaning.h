@@ -6,10 +6,10 @@
 #include <memory>
 #include <optional>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "io/shard.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
 #include "replication/cleaning_options.h"
 #include "storage/cleaner/pass.h"
 

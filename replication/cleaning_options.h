@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <limits>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace replication {
 

@@ -1,6 +1,6 @@
 #include "replication/cleaning.h"
 
-#include "io/trusted_clock.h"
+#include "common/io/trusted_clock.h"
 #include "replication/partition_fixture.h"
 #include "replication/partitions.h"
 #include "storage/segment.h"

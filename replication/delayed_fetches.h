@@ -3,8 +3,8 @@
 #include <map>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/function.h"
-#include "base/ids.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
 
 namespace replication {
 

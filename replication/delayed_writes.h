@@ -3,10 +3,10 @@
 #include <map>
 #include <memory>
 
-#include "base/function.h"
-#include "base/ids.h"
-#include "io/shard.h"
-#include "kafka/errors.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
+#include "common/kafka/errors.h"
 #include "storage/log.h"
 
 namespace replication {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "io/fake_shards.h"
+#include "common/io/fake_shards.h"
 
 namespace replication {
 namespace {

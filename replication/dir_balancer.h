@@ -5,10 +5,10 @@
 #include <optional>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/time.h"
-#include "io/disk.h"
-#include "io/shard.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/io/disk.h"
+#include "common/io/shard.h"
 #include "replication/dir_plan.h"
 #include "replication/move_options.h"
 

@@ -8,11 +8,11 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/throttle.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/throttle.h"
+#include "common/io/shard.h"
 #include "replication/dir_plan.h"
 #include "replication/partitions.h"
 

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "base/ids.h"
+#include "common/base/ids.h"
 
 /// Chooses which replica to move between the log directories of one broker.
 namespace replication::dir_plan {

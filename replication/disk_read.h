@@ -2,9 +2,9 @@
 #include <cstdint>
 #include <span>
 
-#include "base/function.h"
-#include "base/ids.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
 #include "storage/log.h"
 #include "storage/read_ahead.h"
 

@@ -1,11 +1,11 @@
 #pragma once
 #include <cstdint>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "io/shard.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
 
 namespace replication {
 

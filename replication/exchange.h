@@ -1,6 +1,6 @@
 #pragma once
-#include "base/ids.h"
-#include "kafka/records/batch_bytes.h"
+#include "common/base/ids.h"
+#include "common/kafka/records/batch_bytes.h"
 #include "replication/replica/message.h"
 #include "replication/replica/replica.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <limits>
 
-#include "io/disk_view.h"
-#include "io/limited_pool.h"
+#include "common/io/disk_view.h"
+#include "common/io/limited_pool.h"
 #include "spdlog/spdlog.h"
 
 namespace replication {

@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/histogram.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "io/disk.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/base/histogram.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/io/disk.h"
+#include "common/io/shard.h"
 
 namespace io {
 class LimitedPool;

@@ -6,8 +6,8 @@
 #include <limits>
 #include <thread>
 
-#include "io/fake_shards.h"
-#include "io/memory_disk.h"
+#include "common/io/fake_shards.h"
+#include "common/io/memory_disk.h"
 
 namespace replication {
 namespace {

@@ -6,8 +6,8 @@
 #include <utility>
 #include <variant>
 
-#include "base/check.h"
-#include "io/trusted_clock.h"
+#include "common/base/check.h"
+#include "common/io/trusted_clock.h"
 #include "spdlog/spdlog.h"
 
 namespace replication {

@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/time.h"
-#include "io/shard.h"
-#include "kafka/errors.h"
-#include "kafka/messages/reversal_status.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/messages/reversal_status.h"
 #include "replication/delayed_fetches.h"
 #include "replication/delayed_writes.h"
 #include "replication/exchange.h"

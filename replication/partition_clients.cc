@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
+#include "common/base/check.h"
 #include "replication/partition.h"
 #include "spdlog/spdlog.h"
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
-#include "io/trusted_clock.h"
+#include "common/base/check.h"
+#include "common/io/trusted_clock.h"
 #include "replication/partition.h"
 #include "spdlog/spdlog.h"
 

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "absl/strings/str_join.h"
-#include "base/broker_list.h"
+#include "common/base/broker_list.h"
 #include "replication/partition.h"
 #include "spdlog/spdlog.h"
 

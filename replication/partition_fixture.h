@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "io/fake_shards.h"
-#include "io/memory_disk.h"
-#include "kafka/records/builder.h"
+#include "common/io/fake_shards.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/builder.h"
 #include "replication/partition.h"
 #include "replication/testing.h"
 #include "storage/store/memory_store.h"

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "replication/partition.h"
 #include "spdlog/spdlog.h"
 

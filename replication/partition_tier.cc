@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "replication/partition.h"
-#include "tiering/archiver.h"
-#include "tiering/reader.h"
+#include "storage/tiering/archiver.h"
+#include "storage/tiering/reader.h"
 
 namespace replication {
 

@@ -4,9 +4,9 @@
 #include <memory>
 #include <optional>
 
-#include "base/function.h"
-#include "base/tier.h"
-#include "kafka/errors.h"
+#include "common/base/function.h"
+#include "common/base/tier.h"
+#include "common/kafka/errors.h"
 #include "replication/replica/local_log.h"
 #include "replication/replica/types.h"
 #include "storage/log.h"

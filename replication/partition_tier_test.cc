@@ -4,7 +4,7 @@
 
 #include "replication/disk_read.h"
 #include "replication/partition_fixture.h"
-#include "tiering/testing.h"
+#include "storage/tiering/testing.h"
 
 namespace replication {
 namespace {

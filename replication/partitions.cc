@@ -5,7 +5,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "base/contains.h"
+#include "common/base/contains.h"
 #include "replication/cleaning.h"
 #include "replication/dir_balancer.h"
 #include "replication/dir_moves.h"

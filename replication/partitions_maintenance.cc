@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "absl/strings/numbers.h"
-#include "io/trusted_clock.h"
+#include "common/io/trusted_clock.h"
 #include "replication/partitions.h"
 #include "replication/scrub.h"
 #include "replication/set_aside/archive.h"

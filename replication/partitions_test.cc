@@ -4,7 +4,7 @@
 
 #include <cstdlib>
 
-#include "io/trusted_clock.h"
+#include "common/io/trusted_clock.h"
 #include "replication/partition_fixture.h"
 
 namespace replication {

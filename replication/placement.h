@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/ids.h"
+#include "common/base/ids.h"
 
 namespace replication {
 

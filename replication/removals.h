@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/function.h"
-#include "base/status.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
 #include "replication/log_dir.h"
 #include "replication/partition.h"
 #include "storage/log.h"

@@ -1,6 +1,6 @@
 #pragma once
-#include "base/ids.h"
-#include "kafka/messages/report_logs.h"
+#include "common/base/ids.h"
+#include "common/kafka/messages/report_logs.h"
 #include "replication/replica/replica.h"
 
 namespace replication {

@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "io/shard.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
 #include "replication/donors.h"
 #include "replication/scrub_options.h"
 #include "storage/scrub.h"

@@ -7,10 +7,10 @@
 #include <span>
 #include <vector>
 
-#include "base/function.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
 #include "replication/log_dir.h"
 #include "replication/sync_pace.h"
 #include "storage/log.h"

@@ -4,8 +4,8 @@
 
 #include <functional>
 
-#include "io/fake_shards.h"
-#include "io/memory_disk.h"
+#include "common/io/fake_shards.h"
+#include "common/io/memory_disk.h"
 
 namespace replication {
 namespace {

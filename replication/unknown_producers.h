@@ -5,8 +5,8 @@
 #include <optional>
 #include <set>
 
-#include "base/ids.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
 
 namespace replication {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/varint.h"
+#include "common/base/varint.h"
 #include "storage/checkpoint.h"
 #include "storage/encoding.h"
 

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
 #include "storage/store/store.h"
 
 namespace storage {

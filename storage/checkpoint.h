@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
 #include "storage/lineage.h"
 #include "storage/producers.h"
 #include "storage/transactions.h"

@@ -6,7 +6,7 @@
 #include <iterator>
 
 #include "absl/strings/escaping.h"
-#include "base/source_tree.h"
+#include "common/base/source_tree.h"
 #include "storage/encoding.h"
 
 namespace storage {

@@ -1,5 +1,5 @@
 #pragma once
-#include "kafka/records/batch.h"
+#include "common/kafka/records/batch.h"
 #include "storage/producers.h"
 
 namespace storage {

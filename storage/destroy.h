@@ -2,7 +2,7 @@
 #include <span>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "storage/log.h"
 
 namespace storage {

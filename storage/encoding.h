@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
-#include "base/endian.h"
-#include "base/status.h"
+#include "common/base/bytes.h"
+#include "common/base/crc32c.h"
+#include "common/base/endian.h"
+#include "common/base/status.h"
 
 namespace storage {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "io/disk.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/disk.h"
 #include "storage/log.h"
 
 namespace storage {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "base/crc32c.h"
-#include "base/endian.h"
+#include "common/base/crc32c.h"
+#include "common/base/endian.h"
 #include "storage/encoding.h"
 
 namespace storage {

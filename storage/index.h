@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "io/disk.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/io/disk.h"
 
 namespace storage {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "io/memory_disk.h"
+#include "common/io/memory_disk.h"
 
 namespace storage {
 namespace {

@@ -5,7 +5,7 @@
 #include <random>
 
 #include "absl/strings/numbers.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 #include "spdlog/spdlog.h"
 
 namespace storage {

@@ -1,6 +1,6 @@
 #include "storage/large_snapshots.h"
 
-#include "io/fake_shards.h"
+#include "common/io/fake_shards.h"
 #include "storage/log_fixture.h"
 
 namespace storage {

@@ -2,7 +2,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/ids.h"
+#include "common/base/ids.h"
 #include "storage/log.h"
 
 namespace storage {

@@ -6,14 +6,14 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "io/disk.h"
-#include "kafka/errors.h"
-#include "kafka/records/batch_bytes.h"
-#include "kafka/records/markers.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/io/disk.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/records/batch_bytes.h"
+#include "common/kafka/records/markers.h"
 #include "storage/aborted.h"
 #include "storage/config.h"
 #include "storage/log_compaction.h"

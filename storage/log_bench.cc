@@ -5,9 +5,9 @@
 #include <memory>
 #include <string>
 
-#include "base/check.h"
-#include "io/posix_disk.h"
-#include "kafka/records/builder.h"
+#include "common/base/check.h"
+#include "common/io/posix_disk.h"
+#include "common/kafka/records/builder.h"
 #include "storage/log.h"
 #include "storage/store/memory_store.h"
 

@@ -4,7 +4,7 @@
 #include <atomic>
 #include <limits>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "storage/cleaner/pass.h"
 #include "storage/cleaner/swap.h"
 #include "storage/partition_log.h"

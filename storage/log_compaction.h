@@ -3,9 +3,9 @@
 #include <cstdint>
 #include <memory>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
 #include "storage/cleaner/plan.h"
 #include "storage/cleaner/settled.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/endian.h"
+#include "common/base/endian.h"
 #include "storage/cleaner/gap.h"
 #include "storage/partition_log.h"
 #include "storage/segment_walk.h"

@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "kafka/records/batch.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/kafka/records/batch.h"
 #include "storage/aborted.h"
 
 namespace storage {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "io/disk.h"
-#include "io/memory_disk.h"
-#include "kafka/records/builder.h"
+#include "common/io/disk.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/builder.h"
 #include "storage/destroy.h"
 #include "storage/log.h"
 #include "storage/segment.h"

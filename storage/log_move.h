@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "storage/log.h"
 
 /// A log moves to another log directory while it stays open:

@@ -5,8 +5,8 @@
 #include <array>
 #include <map>
 
-#include "io/fake_shards.h"
-#include "kafka/records/records.h"
+#include "common/io/fake_shards.h"
+#include "common/kafka/records/records.h"
 #include "storage/cleaner/batches.h"
 #include "storage/cleaner/cleanable_log.h"
 #include "storage/future_log.h"

@@ -1,4 +1,4 @@
-#include "kafka/records/samples.h"
+#include "common/kafka/records/samples.h"
 #include "storage/log_fixture.h"
 
 /// Batches whose records are spread over several buffers.

@@ -3,9 +3,9 @@
 #include <memory>
 #include <optional>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "io/disk.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/disk.h"
 
 namespace storage {
 

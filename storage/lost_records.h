@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "storage/log.h"
 
 // Operations on logs that may have lost records. None of these logs may be open. Every change is

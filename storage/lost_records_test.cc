@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "io/disk_view.h"
+#include "common/io/disk_view.h"
 #include "storage/journal/journal_fixture.h"
 #include "storage/shared_sync.h"
 

@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
-#include "kafka/records/compression.h"
-#include "kafka/records/records.h"
+#include "common/base/check.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/records.h"
 #include "storage/partition_log.h"
 
 namespace storage {

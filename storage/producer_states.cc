@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/check.h"
+#include "common/base/check.h"
 
 namespace storage {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "absl/container/inlined_vector.h"
-#include "base/ids.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
 
 namespace storage {
 

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "kafka/errors.h"
-#include "kafka/records/markers.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/records/markers.h"
 #include "storage/producer_states.h"
 
 namespace storage {

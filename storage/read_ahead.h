@@ -3,8 +3,8 @@
 #include <memory>
 #include <vector>
 
-#include "base/function.h"
-#include "io/disk.h"
+#include "common/base/function.h"
+#include "common/io/disk.h"
 
 namespace storage {
 

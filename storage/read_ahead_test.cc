@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "io/cold_disk.h"
+#include "common/io/cold_disk.h"
 #include "storage/log_fixture.h"
 
 namespace storage {

@@ -1,6 +1,6 @@
 #include "storage/recovery.h"
 
-#include "io/disk_view.h"
+#include "common/io/disk_view.h"
 #include "storage/log_fixture.h"
 
 namespace storage {

@@ -2,8 +2,8 @@
 #include <cstddef>
 #include <span>
 
-#include "base/ids.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
 #include "storage/config.h"
 
 namespace storage {

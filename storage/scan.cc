@@ -4,7 +4,7 @@
 #include <cstring>
 #include <limits>
 
-#include "base/crc32c.h"
+#include "common/base/crc32c.h"
 
 namespace storage {
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
 #include "storage/cleaner/reconcile.h"
 #include "storage/lineage.h"
 #include "storage/log.h"

@@ -6,8 +6,8 @@
 #include <charconv>
 #include <limits>
 
-#include "base/check.h"
-#include "base/endian.h"
+#include "common/base/check.h"
+#include "common/base/endian.h"
 
 namespace storage {
 

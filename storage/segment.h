@@ -5,12 +5,12 @@
 #include <string>
 #include <string_view>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "io/disk.h"
-#include "kafka/records/batch.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/io/disk.h"
+#include "common/kafka/records/batch.h"
 #include "storage/index.h"
 #include "storage/scan.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "io/disk_view.h"
+#include "common/io/disk_view.h"
 
 namespace storage {
 

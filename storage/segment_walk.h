@@ -3,8 +3,8 @@
 #include <span>
 
 #include "absl/functional/function_ref.h"
-#include "base/status.h"
-#include "kafka/records/batch.h"
+#include "common/base/status.h"
+#include "common/kafka/records/batch.h"
 #include "storage/segment.h"
 
 namespace storage {

@@ -5,9 +5,9 @@
 #include <span>
 #include <string>
 
-#include "base/function.h"
-#include "base/status.h"
-#include "io/disk.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/disk.h"
 
 namespace storage {
 

@@ -1,6 +1,6 @@
 #include "storage/shared_sync.h"
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "storage/log_fixture.h"
 
 namespace storage {

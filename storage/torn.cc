@@ -4,9 +4,9 @@
 #include <array>
 #include <set>
 
-#include "base/crc32c.h"
-#include "base/endian.h"
-#include "kafka/records/batch.h"
+#include "common/base/crc32c.h"
+#include "common/base/endian.h"
+#include "common/kafka/records/batch.h"
 
 namespace storage {
 

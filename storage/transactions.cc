@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "kafka/records/markers.h"
+#include "common/kafka/records/markers.h"
 #include "storage/claims.h"
 
 namespace storage {

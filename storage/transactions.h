@@ -3,9 +3,9 @@
 #include <limits>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/time.h"
-#include "kafka/records/batch.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/kafka/records/batch.h"
 #include "storage/aborted.h"
 #include "storage/producers.h"
 

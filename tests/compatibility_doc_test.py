@@ -7,7 +7,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 
 
 def served():
-    text = (ROOT / "kafka/api.h").read_text(encoding="utf-8")
+    text = (ROOT / "common/kafka/api.h").read_text(encoding="utf-8")
     keys = dict(re.findall(r"^\s+(\w+) = (\d+),", text.replace("'", ""), re.MULTILINE))
     table = text.split("inline constexpr auto apis =")[1].split("});")[0]
     rows = re.findall(r'\{ApiKey::(\w+), "(\w+)", \{(\d+), (\d+)\}', table)

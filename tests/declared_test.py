@@ -83,7 +83,7 @@ def test_cmake_names_all_missing_packages(tmp_path):
 def test_plain_cmake_optimizes_and_needs_no_development_tools(tmp_path):
     result = configure_without(tmp_path, "GTest", "benchmark")
     assert result.returncode == 0, result.stderr
-    rules = " ".join((tmp_path / "app/CMakeFiles/moldau.dir" / name).read_text()
+    rules = " ".join((tmp_path / "cli/app/CMakeFiles/moldau.dir" / name).read_text()
                      for name in ("flags.make", "build.make", "link.txt"))
     assert set(re.findall(r"-O2|-Werror|-fuse-ld|ccache", rules)) == {"-O2"}
 

@@ -11,24 +11,24 @@ import sys
 # Who may include whom: the lowest first; a folder may include what is in any line above its own.
 # Folders on one line don't know each other.
 LAYERS = [
-    ("base", "proto"),
-    ("security",),
-    ("config",),
-    ("io", "kafka", "metadata"),
-    ("kafka_client", "storage"),
-    ("tiering",),
+    ("common/base", "proto"),
+    ("common/security",),
+    ("common/config",),
+    ("common/io", "common/kafka", "common/metadata"),
+    ("common/kafka_client", "storage"),
+    ("storage/tiering",),
     ("controller", "replication"),
-    ("coordination",),
-    ("groups", "link", "registry", "share", "transactions"),
-    ("backup",),
+    ("services/coordination",),
+    ("services/groups", "services/link", "services/registry", "services/share", "services/transactions"),
+    ("services/backup",),
     ("broker", "client"),
     ("cli",),
-    ("lab",),
-    ("app",),
+    ("cli/lab",),
+    ("cli/app",),
 ]
 # The same for the rooms in a folder. A file that lies in none is a room by its own name.
 ROOMS = {
-    "security": [
+    "common/security": [
         ("identity", "rights"),
     ],
     "controller": [
@@ -38,7 +38,7 @@ ROOMS = {
         ("service",),
         ("sim",),
     ],
-    "groups": [
+    "services/groups": [
         ("config", "partition_set"),
         ("share_messages",),
         ("effects",),
@@ -58,7 +58,7 @@ ROOMS = {
         ("consumer_fixture", "coordinator_requests", "coordinators", "mutants", "share_requests"),
         ("coordinator_fixture",),
     ],
-    "registry": [
+    "services/registry": [
         ("formats",),
         ("core",),
         ("api", "remote"),
@@ -94,7 +94,7 @@ ROOMS = {
         ("apply",),
         ("commands",),
     ],
-    "lab": [
+    "cli/lab": [
         ("checker", "report", "shims"),
         ("cluster", "live", "load", "scenario", "sim"),
         ("faults",),
@@ -109,38 +109,38 @@ FOLDERS = [folder for folders in (*LAYERS, OUTSIDE) for folder in folders]
 # Code that knows no clock, disk, network, thread or randomness of its own: events and time come
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
 PURE = [
-    r"base/(backoff|fair_queue|pace|probation|protobuf|regex|regex_syntax|throttle|tier|time_limit)",
+    r"common/base/(backoff|fair_queue|pace|probation|protobuf|regex|regex_syntax|throttle|tier|time_limit)",
     r"controller/(balancer|decisions)/\w+",
     r"controller/service/(access_events|authorization|denial|events|link_events|refusals)",
     r"controller/raft/\w+",
     r"controller/quorum/(roster|send_queue|wire)",
     r"controller/rpc/wire",
     r"controller/wire/\w+",
-    r"io/memory_queue",
+    r"common/io/memory_queue",
     r"replication/streams/(outbox|wire)",
     r"replication/replica/\w+",
     r"replication/(dir_plan|unknown_producers)",
     r"broker/audit/(queue|\w*changes|results)",
     r"broker/backup/compaction_pauses",
     r"broker/(access/refresh_schedule|membership/slow_disk|network/graceful_close|requests/leader_view)",
-    r"groups/(any_group|classic/\w+|commits|effects|groups|offsets|parked_offsets|pending_offsets)",
-    r"groups/(classic_requests|cluster|consumer/\w+|consumer_records|consumer_requests|journal)",
-    r"groups/(assignment/\w+|share/\w+|share_\w+)",
-    r"registry/(formats(/\w+)?|core|api|remote)/\w+",
-    r"link/\w+",
-    r"tiering/(manifest|names)",
-    r"share/(types|partition/\w+|state/(batches|config|records|requests|table))",
-    r"transactions/(config|decisions|effects|progress|records|transactions)",
-    r"(config|metadata)/\w+",
-    r"security/\w+/\w+",
+    r"services/groups/(any_group|classic/\w+|commits|effects|groups|offsets|parked_offsets|pending_offsets)",
+    r"services/groups/(classic_requests|cluster|consumer/\w+|consumer_records|consumer_requests|journal)",
+    r"services/groups/(assignment/\w+|share/\w+|share_\w+)",
+    r"services/registry/(formats(/\w+)?|core|api|remote)/\w+",
+    r"services/link/\w+",
+    r"storage/tiering/(manifest|names)",
+    r"services/share/(types|partition/\w+|state/(batches|config|records|requests|table))",
+    r"services/transactions/(config|decisions|effects|progress|records|transactions)",
+    r"common/(config|metadata)/\w+",
+    r"common/security/\w+/\w+",
     r"storage/(retention|cleaner/(filter|gap|key_map|plan|purged|settled)|journal/(frame|space))",
     r"broker/(metrics/changes|monitor/probes|console/(charts|safety|timeline))",
     r"broker/(requests/(planned_moves|produce_window)|rpc/produce_queues)",
     r"client/(cluster/(addresses|liveness)|consumer/record_cursor|producer/(batch|record_buffer|send_queue)|wire/\w+)",
     r"cli/apply/(export|plan|plan_(acls|quotas|schemas|topics|users)|yaml_\w+)",
-    r"kafka_client/(lag|quorum|search)",
+    r"common/kafka_client/(lag|quorum|search)",
     r"cli/(cluster/position|records/(filter|scan)|terminal/time_text)",
-    r"lab/checker/(checker|client_waits|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",
+    r"cli/lab/checker/(checker|client_waits|finals|history|reads|sends|trace|(group|key|replica|transaction)_checks)",
 ]
 IMPURE = [
     (re.compile(r"#include <(thread|mutex|shared_mutex|condition_variable|random|chrono|fstream)>"),
@@ -152,8 +152,9 @@ IMPURE = [
 # A library that is heavy to compile stays out of headers, and with those whose work it does.
 GRPC = re.compile(r'#\s*include [<"](grpc(?:pp)?/[^>"]*|[^>"]*\.grpc\.pb\.h)[>"]')
 GRPC_IN = re.compile(
-    r"(broker/(peers|rpc)|client/\w+|controller/(quorum|rpc)|io/transport(/direct)?|replication/streams)/\w+\.cc")
-# A client's pattern can cost any amount of time and memory, unless base/regex.h compiles it.
+    r"(broker/(peers|rpc)|client/\w+|controller/(quorum|rpc)|common/io/transport(/direct)?|replication/streams)"
+    r"/\w+\.cc")
+# A client's pattern can cost any amount of time and memory, unless common/base/regex.h compiles it.
 REGEX = re.compile(r'#\s*include [<"](re2/[^>"]*|regex|regex\.h)[>"]')
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.MULTILINE)
 UNORDERED = re.compile(
@@ -228,9 +229,9 @@ def room_violations(folder, relative, text):
 def library_violations(folder, relative, text):
     if folder in OUTSIDE:
         return
-    if relative != "base/regex.cc" and not relative.endswith("_test.cc"):
+    if relative != "common/base/regex.cc" and not relative.endswith("_test.cc"):
         for match in REGEX.finditer(text):
-            yield match.start(), f"includes {match.group(1)}; compile patterns with base/regex.h"
+            yield match.start(), f"includes {match.group(1)}; compile patterns with common/base/regex.h"
     if GRPC_IN.fullmatch(relative):
         return
     for match in GRPC.finditer(text):

@@ -37,22 +37,22 @@ def check(tmp_path, files):
 
 def test_includes_that_are_in_order(tmp_path):
     assert check(tmp_path, {
-        "base/varint.h": "#pragma once\n",
-        "storage/log.h": '#include "base/varint.h"\n#include "kafka/records/batch.h"\n'
+        "common/base/varint.h": "#pragma once\n",
+        "storage/log.h": '#include "common/base/varint.h"\n#include "common/kafka/records/batch.h"\n'
                          '#include "storage/store/store.h"\n#include <vector>\n',
-        "broker/node.cc": '#include "groups/classic/group.h"\n#include "controller/decisions/topics.h"\n',
+        "broker/node.cc": '#include "services/groups/classic/group.h"\n#include "controller/decisions/topics.h"\n',
         "bench/crc.cc": '#include "broker/node.h"\n',
     }) == []
 
 
 @pytest.mark.parametrize("file, line", [
-    ("base/a.h", '#include "io/disk.h"'),
-    ("io/a.cc", '#include "storage/log.h"'),
-    ("io/a.cc", '#include "kafka/wire.h"'),
-    ("kafka/records/a.h", '#include "metadata/image.h"'),
+    ("common/base/a.h", '#include "common/io/disk.h"'),
+    ("common/io/a.cc", '#include "storage/log.h"'),
+    ("common/io/a.cc", '#include "common/kafka/wire.h"'),
+    ("common/kafka/records/a.h", '#include "common/metadata/image.h"'),
     ("storage/store/a.cc", '#include "broker/node.h"'),
     ("controller/service/a.cc", '#include "replication/replica/replica.h"'),
-    ("groups/groups.cc", '  #  include "broker/node.h"'),
+    ("services/groups/groups.cc", '  #  include "broker/node.h"'),
     ("broker/services.h", '#include "cli/terminal/command.h"'),
     ("broker/services.h", '#include "bench/load/load.h"'),
     ("broker/services.h", '#include "tests/cluster.h"'),
@@ -86,8 +86,8 @@ def test_grpc_keeps_to_its_place(tmp_path, text):
 
 @pytest.mark.parametrize("text", ["#include <re2/re2.h>\n", '#include "re2/re2.h"\n', "#include <regex>\n"])
 def test_patterns_have_one_compiler(tmp_path, text):
-    assert check(tmp_path, {"base/regex.cc": text}) == []
-    assert len(check(tmp_path, {"base/a.cc": text})) == 1
+    assert check(tmp_path, {"common/base/regex.cc": text}) == []
+    assert len(check(tmp_path, {"common/base/a.cc": text})) == 1
 
 
 def test_where_grpc_may_be_used(tmp_path):
@@ -113,25 +113,26 @@ def test_where_grpc_may_be_used(tmp_path):
     "void f(S& s) { for (auto& row : s.rows()) { g(row); } }\n",
 ])
 @pytest.mark.parametrize("file", ["controller/decisions/topics.cc", "replication/replica/replica.h",
-                                  "groups/classic/group.cc", "metadata/image.cc", "storage/retention.cc"])
+                                  "services/groups/classic/group.cc", "common/metadata/image.cc",
+                                  "storage/retention.cc"])
 def test_an_impure_core_is_found(tmp_path, file, text):
     assert len(check(tmp_path, {file: text})) == 1
 
 
 def test_a_member_of_an_included_header_is_known(tmp_path):
     found = check(tmp_path, {
-        "groups/classic/group.h": "class Group { absl::flat_hash_map<int, int> members_; };\n",
-        "groups/classic/join.cc": '#include "groups/classic/group.h"\n'
+        "services/groups/classic/group.h": "class Group { absl::flat_hash_map<int, int> members_; };\n",
+        "services/groups/classic/join.cc": '#include "services/groups/classic/group.h"\n'
                           "void Group::f() { for (auto& m : members_) { g(m); } }\n",
     })
-    assert [line.split(": ")[0] for line in found] == ["groups/classic/join.cc:2"]
+    assert [line.split(": ")[0] for line in found] == ["services/groups/classic/join.cc:2"]
 
 
 def test_shells_and_tests_may_do_what_cores_may_not(tmp_path):
     text = "#include <thread>\nauto t = std::chrono::steady_clock::now();\n"
-    assert check(tmp_path, {"broker/node.cc": text, "groups/coordinator.cc": text,
-                            "groups/classic/group_test.cc": text, "storage/segment.cc": text,
-                            "groups/CMakeLists.txt": "SOURCES group_test.cc"}) == []
+    assert check(tmp_path, {"broker/node.cc": text, "services/groups/coordinator.cc": text,
+                            "services/groups/classic/group_test.cc": text, "storage/segment.cc": text,
+                            "services/groups/CMakeLists.txt": "SOURCES group_test.cc"}) == []
 
 
 def test_a_test_that_is_not_built_is_found(tmp_path):
@@ -141,7 +142,7 @@ def test_a_test_that_is_not_built_is_found(tmp_path):
 
 
 def test_a_pure_core_may_be_pure(tmp_path):
-    assert check(tmp_path, {"metadata/image.cc": """
+    assert check(tmp_path, {"common/metadata/image.cc": """
         // A comment may say now() and random_device.
         std::map<int, int> rows;
         absl::flat_hash_map<int, int> by_name;

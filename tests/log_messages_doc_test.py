@@ -6,8 +6,8 @@ import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 FOLDERS = (
-    "io", "security", "storage", "replication", "coordination", "groups", "transactions", "controller", "broker",
-    "share", "tiering", "config", "cli", "app",
+    "common/io", "common/security", "storage", "replication", "services/coordination", "services/groups",
+    "services/transactions", "controller", "broker", "services/share", "common/config", "cli",
 )
 LEVELS = {"debug": "debug", "info": "info", "warn": "warning", "error": "error", "critical": "critical"}
 LITERAL = r'"(?:[^"\\\n]|\\.)*"'

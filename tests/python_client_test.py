@@ -49,7 +49,7 @@ def test_the_descriptor_set_matches_the_proto_file():
 
 
 def test_the_retriable_codes_match_kafkas():
-    text = (ROOT / "kafka/errors_test.cc").read_text(encoding="utf-8")
+    text = (ROOT / "common/kafka/errors_test.cc").read_text(encoding="utf-8")
     codes = re.search(r"expected = \{([\d,\s]+)\}", text)[1]
     assert errors.RETRIABLE == {int(code) for code in codes.split(",")}
 

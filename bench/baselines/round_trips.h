@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "base/histogram.h"
+#include "common/base/histogram.h"
 
 namespace bench {
 

@@ -4,12 +4,12 @@
 
 #include <string>
 
-#include "base/check.h"
 #include "bench/baselines/streams_shard.h"
-#include "io/transport/channel.h"
-#include "io/transport/convert.h"
-#include "io/transport/server.h"
-#include "io/transport/write_turn.h"
+#include "common/base/check.h"
+#include "common/io/transport/channel.h"
+#include "common/io/transport/convert.h"
+#include "common/io/transport/server.h"
+#include "common/io/transport/write_turn.h"
 #include "proto/replication.grpc.pb.h"
 
 namespace bench {

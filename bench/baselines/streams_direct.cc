@@ -6,8 +6,8 @@
 
 #include "bench/baselines/posix.h"
 #include "bench/baselines/streams_shard.h"
-#include "io/run_on.h"
-#include "io/transport/direct/call.h"
+#include "common/io/run_on.h"
+#include "common/io/transport/direct/call.h"
 
 namespace bench {
 namespace {

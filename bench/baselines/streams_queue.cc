@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
 #include "bench/baselines/streams.h"
-#include "io/transport/connection.h"
-#include "io/transport/convert.h"
+#include "common/base/check.h"
+#include "common/io/transport/connection.h"
+#include "common/io/transport/convert.h"
 
 namespace bench {
 namespace {

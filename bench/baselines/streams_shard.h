@@ -3,11 +3,11 @@
 #include <memory>
 #include <vector>
 
-#include "base/check.h"
-#include "base/status.h"
 #include "bench/baselines/streams.h"
-#include "io/event_loop.h"
-#include "io/shard.h"
+#include "common/base/check.h"
+#include "common/base/status.h"
+#include "common/io/event_loop.h"
+#include "common/io/shard.h"
 
 namespace bench {
 

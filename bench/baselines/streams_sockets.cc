@@ -1,9 +1,9 @@
 // Plain blocking sockets: the lower bound.
 #include <array>
 
-#include "base/check.h"
 #include "bench/baselines/posix.h"
 #include "bench/baselines/streams.h"
+#include "common/base/check.h"
 
 namespace bench {
 

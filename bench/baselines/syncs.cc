@@ -14,10 +14,10 @@
 #include <thread>
 #include <vector>
 
-#include "base/check.h"
-#include "io/descriptors.h"
-#include "io/posix_disk.h"
-#include "kafka/records/builder.h"
+#include "common/base/check.h"
+#include "common/io/descriptors.h"
+#include "common/io/posix_disk.h"
+#include "common/kafka/records/builder.h"
 #include "storage/journal/journal.h"
 #include "storage/log.h"
 #include "storage/store/memory_store.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/histogram.h"
+#include "common/base/histogram.h"
 
 namespace bench {
 

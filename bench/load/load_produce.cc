@@ -9,8 +9,8 @@
 #include <random>
 #include <thread>
 
-#include "base/endian.h"
 #include "bench/load/producer.h"
+#include "common/base/endian.h"
 
 namespace bench {
 namespace {

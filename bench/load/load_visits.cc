@@ -12,11 +12,11 @@
 #include "absl/strings/str_split.h"
 #include "bench/load/load.h"
 #include "cli/client/kafka_client.h"
-#include "io/shard.h"
-#include "kafka/messages/sasl_authenticate.h"
-#include "kafka/messages/sasl_handshake.h"
-#include "kafka_client/secret.h"
-#include "security/identity/crypto.h"
+#include "common/io/shard.h"
+#include "common/kafka/messages/sasl_authenticate.h"
+#include "common/kafka/messages/sasl_handshake.h"
+#include "common/kafka_client/secret.h"
+#include "common/security/identity/crypto.h"
 
 namespace bench {
 namespace {

@@ -97,7 +97,7 @@ class Bench(LabBenchmark):
         progress(name)
         network: Any = links.Network(ALL) if scenario == "network-cut" else contextlib.nullcontext()
         nodes = self.on_bad_disks(side) if scenario in DISK_SCENARIOS else side
-        text = (ROOT / "lab" / "scenario" / "ready" / f"{scenario}.lab").read_text(encoding="utf-8")
+        text = (ROOT / "cli/lab/scenario/ready" / f"{scenario}.lab").read_text(encoding="utf-8")
         try:
             with network as nodes.network, nodes:
                 start(nodes)

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <chrono>
 
-#include "base/check.h"
 #include "broker/access/scram_users.h"
-#include "config/listener_options.h"
-#include "io/shard.h"
-#include "metadata/delegation_token.h"
-#include "security/identity/principal_source.h"
+#include "common/base/check.h"
+#include "common/config/listener_options.h"
+#include "common/io/shard.h"
+#include "common/metadata/delegation_token.h"
+#include "common/security/identity/principal_source.h"
 
 namespace broker {
 

@@ -7,14 +7,14 @@
 #include <string>
 #include <string_view>
 
-#include "base/status.h"
 #include "broker/access/issuer_keys.h"
 #include "broker/access/keys.h"
 #include "broker/access/principal.h"
 #include "broker/settings.h"
-#include "security/identity/jaas.h"
-#include "security/identity/login.h"
-#include "security/identity/principal_rules.h"
+#include "common/base/status.h"
+#include "common/security/identity/jaas.h"
+#include "common/security/identity/login.h"
+#include "common/security/identity/principal_rules.h"
 
 namespace io {
 class Shards;

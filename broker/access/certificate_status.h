@@ -2,8 +2,8 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
-#include "security/identity/expiry.h"
+#include "common/base/time.h"
+#include "common/security/identity/expiry.h"
 
 namespace broker {
 

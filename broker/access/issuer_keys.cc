@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "config/listener_options.h"
-#include "io/shard.h"
+#include "common/config/listener_options.h"
+#include "common/io/shard.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

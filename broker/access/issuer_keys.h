@@ -3,12 +3,12 @@
 #include <memory>
 #include <string>
 
-#include "base/status.h"
 #include "broker/access/jwks_endpoint.h"
 #include "broker/access/refresh_schedule.h"
-#include "config/listener_view.h"
-#include "security/identity/jwt.h"
-#include "security/identity/mechanism.h"
+#include "common/base/status.h"
+#include "common/config/listener_view.h"
+#include "common/security/identity/jwt.h"
+#include "common/security/identity/mechanism.h"
 
 namespace io {
 class Shards;

@@ -2,9 +2,9 @@
 
 #include <optional>
 
-#include "base/text_file.h"
-#include "io/http/transfer.h"
-#include "io/shard.h"
+#include "common/base/text_file.h"
+#include "common/io/http/transfer.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/status.h"
-#include "config/listener_view.h"
-#include "security/identity/jaas.h"
+#include "common/base/status.h"
+#include "common/config/listener_view.h"
+#include "common/security/identity/jaas.h"
 
 namespace broker {
 

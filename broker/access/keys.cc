@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "broker/access/file_stamps.h"
-#include "config/listener_options.h"
-#include "io/shard.h"
-#include "security/identity/certificate.h"
-#include "security/identity/renewal.h"
+#include "common/config/listener_options.h"
+#include "common/io/shard.h"
+#include "common/security/identity/certificate.h"
+#include "common/security/identity/renewal.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "broker/access/certificate_status.h"
 #include "broker/access/revocation_file.h"
-#include "config/listener_view.h"
-#include "io/tls/options.h"
+#include "common/base/status.h"
+#include "common/config/listener_view.h"
+#include "common/io/tls/options.h"
 
 namespace broker {
 

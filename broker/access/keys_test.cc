@@ -7,8 +7,8 @@
 #include <fstream>
 
 #include "broker/access/access.h"
-#include "io/shard.h"
-#include "security/identity/issuer.h"
+#include "common/io/shard.h"
+#include "common/security/identity/issuer.h"
 
 namespace broker {
 namespace {

@@ -1,12 +1,12 @@
 #pragma once
 #include <string>
 
-#include "base/status.h"
 #include "broker/settings.h"
-#include "config/link_options.h"
-#include "io/shard.h"
-#include "kafka_client/settings.h"
-#include "link/secrets.h"
+#include "common/base/status.h"
+#include "common/config/link_options.h"
+#include "common/io/shard.h"
+#include "common/kafka_client/settings.h"
+#include "services/link/secrets.h"
 
 namespace broker::linking {
 

@@ -6,10 +6,10 @@
 #include <memory>
 #include <string>
 
-#include "base/function.h"
-#include "io/shard.h"
-#include "metadata/persistent_map.h"
-#include "metadata/scram_user.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
+#include "common/metadata/persistent_map.h"
+#include "common/metadata/scram_user.h"
 
 namespace broker {
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "base/backoff.h"
-#include "base/time.h"
+#include "common/base/backoff.h"
+#include "common/base/time.h"
 
 namespace broker {
 

@@ -1,7 +1,7 @@
 #include "broker/access/revocation_file.h"
 
-#include "base/text_file.h"
 #include "broker/access/file_stamps.h"
+#include "common/base/text_file.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "base/status.h"
-#include "io/tls/context.h"
+#include "common/base/status.h"
+#include "common/io/tls/context.h"
 
 namespace broker {
 

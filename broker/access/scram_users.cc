@@ -5,9 +5,9 @@
 #include <array>
 
 #include "absl/strings/escaping.h"
-#include "base/check.h"
 #include "broker/access/tokens.h"
-#include "metadata/scram_user.h"
+#include "common/base/check.h"
+#include "common/metadata/scram_user.h"
 
 namespace broker {
 

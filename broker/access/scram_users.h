@@ -1,6 +1,6 @@
 #pragma once
 #include "broker/access/access.h"
-#include "security/identity/mechanism.h"
+#include "common/security/identity/mechanism.h"
 
 namespace broker {
 

@@ -1,7 +1,7 @@
 #include "broker/access/tokens.h"
 
 #include "absl/strings/escaping.h"
-#include "metadata/delegation_token.h"
+#include "common/metadata/delegation_token.h"
 
 namespace broker {
 

@@ -3,8 +3,8 @@
 #include <optional>
 #include <string>
 
-#include "metadata/image.h"
-#include "security/identity/mechanism.h"
+#include "common/metadata/image.h"
+#include "common/security/identity/mechanism.h"
 
 namespace broker {
 

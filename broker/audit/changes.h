@@ -4,18 +4,18 @@
 #include <string>
 
 #include "broker/audit/event.h"
+#include "common/kafka/api.h"
+#include "common/kafka/messages/alter_replica_log_dirs.h"
+#include "common/kafka/messages/alter_share_group_offsets.h"
+#include "common/kafka/messages/backups.h"
+#include "common/kafka/messages/delete_groups.h"
+#include "common/kafka/messages/delete_records.h"
+#include "common/kafka/messages/delete_share_group_offsets.h"
+#include "common/kafka/messages/offset_commit.h"
+#include "common/kafka/messages/offset_delete.h"
+#include "common/kafka/messages/write_txn_markers.h"
+#include "common/metadata/image.h"
 #include "controller/service/requests.h"
-#include "kafka/api.h"
-#include "kafka/messages/alter_replica_log_dirs.h"
-#include "kafka/messages/alter_share_group_offsets.h"
-#include "kafka/messages/backups.h"
-#include "kafka/messages/delete_groups.h"
-#include "kafka/messages/delete_records.h"
-#include "kafka/messages/delete_share_group_offsets.h"
-#include "kafka/messages/offset_commit.h"
-#include "kafka/messages/offset_delete.h"
-#include "kafka/messages/write_txn_markers.h"
-#include "metadata/image.h"
 
 /// The changes that the controller decides. The controller may deny them too, so denials are read
 /// from the response.

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "metadata/delta.h"
-#include "metadata/records.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 
 namespace broker::audit {
 namespace {

@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/time/time.h"
-#include "base/utf8.h"
-#include "kafka/api.h"
+#include "common/base/utf8.h"
+#include "common/kafka/api.h"
 
 namespace broker::audit {
 

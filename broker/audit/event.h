@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/time.h"
-#include "kafka/errors.h"
+#include "common/base/time.h"
+#include "common/kafka/errors.h"
 
 /// The audit trail: a record of changes, denials and log-ins, with principal, time and address.
 namespace broker::audit {

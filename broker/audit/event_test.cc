@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/utf8.h"
+#include "common/base/utf8.h"
 
 namespace broker::audit {
 namespace {

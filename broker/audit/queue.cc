@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::audit {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "base/time.h"
 #include "broker/audit/event.h"
+#include "common/base/time.h"
 
 namespace broker::audit {
 

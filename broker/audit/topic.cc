@@ -6,8 +6,8 @@
 #include <string>
 
 #include "broker/audit/event.h"
-#include "config/view.h"
-#include "metadata/internal_topics.h"
+#include "common/config/view.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker::audit {
 

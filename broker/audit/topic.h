@@ -2,11 +2,11 @@
 #include <optional>
 
 #include "broker/settings.h"
-#include "kafka/errors.h"
-#include "kafka/messages/alter_configs.h"
-#include "kafka/messages/create_topics.h"
-#include "kafka/messages/incremental_alter_configs.h"
-#include "metadata/image.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/messages/alter_configs.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/messages/incremental_alter_configs.h"
+#include "common/metadata/image.h"
 
 /// The audit topic and its configs.
 namespace broker::audit {

@@ -4,10 +4,10 @@
 
 #include "broker/audit/changes.h"
 #include "broker/audit/results.h"
-#include "config/broker_options.h"
-#include "config/group_options.h"
-#include "config/topic_options.h"
-#include "metadata/deleted_topic.h"
+#include "common/config/broker_options.h"
+#include "common/config/group_options.h"
+#include "common/config/topic_options.h"
+#include "common/metadata/deleted_topic.h"
 #include "spdlog/fmt/fmt.h"
 #include "spdlog/fmt/ranges.h"
 

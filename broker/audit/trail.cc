@@ -4,8 +4,8 @@
 #include <limits>
 #include <utility>
 
-#include "kafka/records/builder.h"
-#include "metadata/features.h"
+#include "common/kafka/records/builder.h"
+#include "common/metadata/features.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::audit {

@@ -6,10 +6,10 @@
 #include <mutex>
 #include <optional>
 
-#include "base/bytes.h"
-#include "base/function.h"
 #include "broker/audit/queue.h"
-#include "metadata/image.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/metadata/image.h"
 
 namespace broker::audit {
 

@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "metadata/delta.h"
-#include "metadata/features.h"
-#include "metadata/records.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/features.h"
+#include "common/metadata/records.h"
 
 namespace broker::audit {
 namespace {

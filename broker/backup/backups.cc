@@ -6,19 +6,19 @@
 #include <utility>
 #include <vector>
 
-#include "backup/retention.h"
-#include "backup/writer.h"
-#include "base/backoff.h"
 #include "broker/backup/compaction_pauses.h"
 #include "broker/backup/home_cluster.h"
 #include "broker/tiering/bucket_setup.h"
-#include "config/bucket_options.h"
-#include "config/view.h"
-#include "io/heap.h"
-#include "io/priority.h"
-#include "kafka/backup_status.h"
-#include "metadata/tier.h"
+#include "common/base/backoff.h"
+#include "common/config/bucket_options.h"
+#include "common/config/view.h"
+#include "common/io/heap.h"
+#include "common/io/priority.h"
+#include "common/kafka/backup_status.h"
+#include "common/metadata/tier.h"
 #include "replication/partitions.h"
+#include "services/backup/retention.h"
+#include "services/backup/writer.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

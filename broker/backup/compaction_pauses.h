@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <map>
 
-#include "base/time.h"
-#include "kafka/messages/backups.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/backups.h"
 
 namespace broker {
 

@@ -4,14 +4,14 @@
 #include <utility>
 
 #include "absl/random/random.h"
-#include "backup/cut.h"
 #include "broker/membership/controller_link.h"
 #include "broker/replicas/metadata_follower.h"
-#include "io/run_on.h"
-#include "io/trusted_clock.h"
-#include "kafka/messages/fetch.h"
-#include "kafka/messages/list_partition_reassignments.h"
+#include "common/io/run_on.h"
+#include "common/io/trusted_clock.h"
+#include "common/kafka/messages/fetch.h"
+#include "common/kafka/messages/list_partition_reassignments.h"
 #include "replication/partitions.h"
+#include "services/backup/cut.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker {

@@ -3,9 +3,9 @@
 #include <memory>
 
 #include "absl/synchronization/notification.h"
-#include "backup/cluster.h"
 #include "broker/network/broker_connections.h"
 #include "broker/services.h"
+#include "services/backup/cluster.h"
 
 namespace broker {
 

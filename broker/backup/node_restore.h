@@ -1,6 +1,6 @@
 #pragma once
-#include "backup/reader.h"
 #include "broker/backup/restore_plan.h"
+#include "services/backup/reader.h"
 
 /// Writes a backup into the directories of a node that does not run. All functions block.
 namespace broker {

@@ -4,9 +4,9 @@
 #include <thread>
 #include <utility>
 
-#include "backup/objects.h"
 #include "broker/tiering/bucket_setup.h"
-#include "config/bucket_options.h"
+#include "common/config/bucket_options.h"
+#include "services/backup/objects.h"
 
 namespace broker {
 

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "broker/settings.h"
-#include "io/disk.h"
+#include "common/io/disk.h"
 
 namespace broker {
 

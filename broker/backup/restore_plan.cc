@@ -4,14 +4,14 @@
 #include <filesystem>
 #include <utility>
 
-#include "base/broker_list.h"
-#include "base/contains.h"
 #include "broker/replicas/assignments.h"
-#include "config/view.h"
-#include "io/posix_disk.h"
-#include "metadata/broker_flags.h"
-#include "metadata/tier.h"
-#include "security/rights/acls.h"
+#include "common/base/broker_list.h"
+#include "common/base/contains.h"
+#include "common/config/view.h"
+#include "common/io/posix_disk.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/tier.h"
+#include "common/security/rights/acls.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker {

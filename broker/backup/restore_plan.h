@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "backup/catalog.h"
-#include "backup/restored_image.h"
 #include "broker/backup/open_bucket.h"
 #include "broker/settings.h"
+#include "services/backup/catalog.h"
+#include "services/backup/restored_image.h"
 
 namespace broker {
 

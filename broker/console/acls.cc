@@ -7,10 +7,10 @@
 
 #include "broker/console/changes.h"
 #include "broker/console/text_search.h"
-#include "kafka/messages/create_acls.h"
-#include "kafka/messages/delete_acls.h"
-#include "kafka/messages/describe_acls.h"
-#include "security/rights/acl.h"
+#include "common/kafka/messages/create_acls.h"
+#include "common/kafka/messages/delete_acls.h"
+#include "common/kafka/messages/describe_acls.h"
+#include "common/security/rights/acl.h"
 
 namespace broker::console {
 

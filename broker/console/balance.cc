@@ -4,7 +4,7 @@
 #include <span>
 #include <utility>
 
-#include "metadata/move.h"
+#include "common/metadata/move.h"
 
 namespace broker::console {
 

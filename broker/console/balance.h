@@ -3,7 +3,7 @@
 #include <string>
 
 #include "broker/console/session.h"
-#include "kafka/messages/list_partition_reassignments.h"
+#include "common/kafka/messages/list_partition_reassignments.h"
 
 /// The load of each broker, and the balancer's state, moves and stalls.
 namespace broker::console {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "base/status.h"
+#include "common/base/status.h"
 
 namespace broker::console {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "base/contains.h"
-#include "metadata/internal_topics.h"
+#include "common/base/contains.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker::console {
 

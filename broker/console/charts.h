@@ -10,13 +10,13 @@
 #include <utility>
 #include <vector>
 
-#include "base/histogram.h"
-#include "base/ids.h"
-#include "base/time.h"
 #include "broker/console/json.h"
 #include "broker/monitor/cluster_json.h"
 #include "broker/shard/produce_stages.h"
-#include "metadata/image.h"
+#include "common/base/histogram.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/metadata/image.h"
 
 namespace broker::console {
 

@@ -7,12 +7,12 @@
 
 #include "absl/strings/str_join.h"
 #include "broker/monitor/cluster_json.h"
-#include "io/host.h"
-#include "kafka/group_description.h"
-#include "kafka/messages/list_partition_reassignments.h"
-#include "kafka_client/quorum.h"
-#include "metadata/broker_flags.h"
-#include "metadata/partition_state.h"
+#include "common/io/host.h"
+#include "common/kafka/group_description.h"
+#include "common/kafka/messages/list_partition_reassignments.h"
+#include "common/kafka_client/quorum.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::console {

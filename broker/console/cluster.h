@@ -3,14 +3,14 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/console/json.h"
 #include "broker/console/session.h"
-#include "kafka/backup_status.h"
-#include "kafka/messages/blocked_queue.h"
-#include "kafka/messages/degradation.h"
-#include "metadata/image.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/kafka/backup_status.h"
+#include "common/kafka/messages/blocked_queue.h"
+#include "common/kafka/messages/degradation.h"
+#include "common/metadata/image.h"
 
 /// The console's overview of the cluster, based on the metadata.
 namespace broker::console {

@@ -4,7 +4,7 @@
 
 #include "broker/console/testing.h"
 #include "broker/console/topics.h"
-#include "config/balancer_options.h"
+#include "common/config/balancer_options.h"
 
 namespace broker::console {
 namespace {

@@ -5,7 +5,7 @@
 #include "absl/strings/numbers.h"
 #include "broker/console/kafka_status.h"
 #include "broker/handlers/config_resources.h"
-#include "kafka/messages/describe_configs.h"
+#include "common/kafka/messages/describe_configs.h"
 
 namespace broker::console {
 

@@ -19,11 +19,11 @@
 #include "broker/console/topic_stats.h"
 #include "broker/console/users.h"
 #include "broker/services.h"
-#include "io/host.h"
+#include "common/io/host.h"
 
 namespace broker::console {
 
-// The files of page/ and base/theme/, embedded by CMake.
+// The files of page/ and common/base/theme/, embedded by CMake.
 extern const std::string_view api_js, balance_js, charts_js, cluster_js, configs_js, console_css,
     console_html, console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, theme_css, links_js,
     message_js, messages_js, produce_js, reader_js, reset_js, schemas_js, security_js, status_js,

@@ -15,7 +15,7 @@
 #include "broker/monitor/cluster_json.h"
 #include "broker/monitor/console_handler.h"
 #include "broker/settings.h"
-#include "security/rights/authorizer.h"
+#include "common/security/rights/authorizer.h"
 
 namespace broker::console {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "kafka_client/quorum.h"
+#include "common/kafka_client/quorum.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::console {

@@ -1,7 +1,7 @@
 #include "broker/console/decoding.h"
 
-#include "base/contains.h"
-#include "registry/formats/frame.h"
+#include "common/base/contains.h"
+#include "services/registry/formats/frame.h"
 
 namespace broker::console {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "registry/formats/frame.h"
+#include "services/registry/formats/frame.h"
 
 namespace broker::console {
 namespace {

@@ -8,9 +8,9 @@
 #include "broker/console/kafka_status.h"
 #include "broker/console/parameters.h"
 #include "broker/console/text_search.h"
-#include "kafka/messages/list_groups.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
+#include "common/kafka/messages/list_groups.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker::console {
 

@@ -2,10 +2,10 @@
 #include <string>
 
 #include <vector>
-#include "base/function.h"
 #include "broker/console/offsets.h"
 #include "broker/console/session.h"
-#include "kafka_client/lag.h"
+#include "common/base/function.h"
+#include "common/kafka_client/lag.h"
 
 namespace broker::console {
 

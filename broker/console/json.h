@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "io/http/server.h"
+#include "common/io/http/server.h"
 
 namespace broker::console {
 

@@ -41,7 +41,7 @@ inline base::Status status_of_code(kafka::ErrorCode code,
     }
 }
 
-/// The same for the status of an operation of kafka_client/.
+/// The same for the status of an operation of common/kafka_client/.
 inline base::Status user_status(const base::Status& status) {
     const auto [code, message] = kafka_client::kafka_error(status);
     return code == kafka::ErrorCode::none ? status : status_of_code(code, message);

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/console/kafka_status.h"
-#include "kafka/link_summary.h"
+#include "common/kafka/link_summary.h"
 
 namespace broker::console {
 

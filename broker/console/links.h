@@ -2,7 +2,7 @@
 #include <cstddef>
 
 #include "broker/console/session.h"
-#include "kafka/messages/describe_links.h"
+#include "common/kafka/messages/describe_links.h"
 
 /// Cluster links: their lag, their topics, and the partitions that have stopped.
 namespace broker::console {

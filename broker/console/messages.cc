@@ -8,11 +8,11 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "base/utf8.h"
 #include "broker/console/decoding.h"
 #include "broker/console/kafka_status.h"
 #include "broker/console/offsets.h"
 #include "broker/console/parameters.h"
+#include "common/base/utf8.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::console {

@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/console/session.h"
-#include "kafka_client/offsets.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/kafka_client/offsets.h"
 
 namespace broker::console {
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "absl/strings/numbers.h"
-#include "base/status.h"
 #include "broker/console/json.h"
+#include "common/base/status.h"
 
 namespace broker::console {
 

@@ -9,11 +9,11 @@
 #include "broker/console/body.h"
 #include "broker/console/kafka_status.h"
 #include "broker/console/scan.h"
+#include "common/io/shard.h"
+#include "common/kafka/messages/produce.h"
+#include "common/kafka/records/builder.h"
+#include "common/kafka/records/partitioner.h"
 #include "controller/decisions/names.h"
-#include "io/shard.h"
-#include "kafka/messages/produce.h"
-#include "kafka/records/builder.h"
-#include "kafka/records/partitioner.h"
 
 namespace broker::console {
 

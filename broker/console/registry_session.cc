@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "broker/schema_registry.h"
-#include "registry/core/subject.h"
-#include "registry/remote/resources.h"
+#include "services/registry/core/subject.h"
+#include "services/registry/remote/resources.h"
 
 namespace broker::console {
 

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
 #include "broker/access/principal.h"
 #include "broker/console/json.h"
-#include "io/shard.h"
-#include "registry/formats/schema.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
+#include "services/registry/formats/schema.h"
 
 namespace broker {
 class SchemaRegistry;

@@ -11,8 +11,8 @@
 #include "broker/console/kafka_status.h"
 #include "broker/console/offsets.h"
 #include "broker/console/parameters.h"
+#include "common/kafka_client/groups.h"
 #include "controller/decisions/names.h"
-#include "kafka_client/groups.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::console {

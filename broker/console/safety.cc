@@ -4,8 +4,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "io/host.h"
-#include "io/loopback.h"
+#include "common/io/host.h"
+#include "common/io/loopback.h"
 
 namespace broker::console {
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "io/http/server.h"
+#include "common/io/http/server.h"
 
 /// Keeps other sites that are open in the same browser from reading or writing through the console.
 /// Pure.

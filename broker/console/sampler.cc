@@ -6,9 +6,9 @@
 
 #include "broker/services.h"
 #include "broker/shard/local.h"
-#include "groups/coordinators.h"
-#include "metadata/internal_topics.h"
+#include "common/metadata/internal_topics.h"
 #include "replication/partitions.h"
+#include "services/groups/coordinators.h"
 
 namespace broker::console {
 

@@ -2,10 +2,10 @@
 #include <memory>
 #include <vector>
 
-#include "base/function.h"
 #include "broker/console/charts.h"
 #include "broker/monitor/survey.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
 
 namespace broker {
 struct Local;

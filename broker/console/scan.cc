@@ -5,9 +5,9 @@
 
 #include "broker/console/kafka_status.h"
 #include "broker/console/offsets.h"
-#include "io/shard.h"
-#include "kafka/records/aborted_batches.h"
-#include "kafka/records/compression.h"
+#include "common/io/shard.h"
+#include "common/kafka/records/aborted_batches.h"
+#include "common/kafka/records/compression.h"
 
 namespace broker::console {
 

@@ -6,13 +6,13 @@
 #include <utility>
 #include <vector>
 
-#include "base/function.h"
 #include "broker/console/search_decoder.h"
 #include "broker/console/session.h"
 #include "broker/console/text_search.h"
-#include "kafka/messages/fetch.h"
-#include "kafka/records/records.h"
-#include "kafka_client/search.h"
+#include "common/base/function.h"
+#include "common/kafka/messages/fetch.h"
+#include "common/kafka/records/records.h"
+#include "common/kafka_client/search.h"
 
 namespace broker::console {
 

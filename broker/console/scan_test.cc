@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "kafka/records/builder.h"
+#include "common/kafka/records/builder.h"
 
 namespace broker::console {
 namespace {

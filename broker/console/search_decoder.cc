@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "registry/formats/frame.h"
+#include "services/registry/formats/frame.h"
 
 namespace broker::console {
 

@@ -4,16 +4,16 @@
 #include <type_traits>
 #include <utility>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/console/json.h"
 #include "broker/console/registry_session.h"
 #include "broker/network/kafka_client.h"
-#include "io/http/server.h"
-#include "io/shard.h"
-#include "kafka/errors.h"
-#include "kafka_client/call.h"
-#include "metadata/image.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/http/server.h"
+#include "common/io/shard.h"
+#include "common/kafka/errors.h"
+#include "common/kafka_client/call.h"
+#include "common/metadata/image.h"
 
 namespace broker::console {
 

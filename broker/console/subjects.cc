@@ -7,7 +7,7 @@
 #include "broker/console/kafka_status.h"
 #include "broker/console/parameters.h"
 #include "broker/console/text_search.h"
-#include "registry/remote/diff.h"
+#include "services/registry/remote/diff.h"
 
 namespace broker::console {
 

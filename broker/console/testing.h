@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "metadata/delta.h"
-#include "metadata/records.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 
 namespace broker::console {
 

@@ -3,8 +3,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/regex.h"
-#include "base/status.h"
+#include "common/base/regex.h"
+#include "common/base/status.h"
 
 namespace broker::console {
 

@@ -4,12 +4,12 @@
 #include <ranges>
 #include <utility>
 
-#include "base/broker_list.h"
-#include "base/contains.h"
 #include "broker/metrics/partition_changes.h"
-#include "metadata/broker_flags.h"
-#include "metadata/features.h"
-#include "metadata/partition_state.h"
+#include "common/base/broker_list.h"
+#include "common/base/contains.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/features.h"
+#include "common/metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::console {

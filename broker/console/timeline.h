@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
 #include "broker/console/json.h"
-#include "metadata/delta.h"
-#include "metadata/image.h"
+#include "common/base/time.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/image.h"
 
 namespace broker::console {
 

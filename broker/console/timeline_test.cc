@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "broker/console/testing.h"
-#include "config/balancer_options.h"
-#include "metadata/features.h"
+#include "common/config/balancer_options.h"
+#include "common/metadata/features.h"
 
 namespace broker::console {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "broker/console/changes.h"
 #include "broker/handlers/config_resources.h"
-#include "kafka/messages/create_partitions.h"
-#include "kafka/messages/create_topics.h"
-#include "kafka/messages/incremental_alter_configs.h"
+#include "common/kafka/messages/create_partitions.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/messages/incremental_alter_configs.h"
 
 namespace broker::console {
 

@@ -9,12 +9,12 @@
 #include "broker/console/groups.h"
 #include "broker/console/kafka_status.h"
 #include "broker/requests/resolve.h"
-#include "kafka/group_description.h"
-#include "kafka/messages/describe_log_dirs.h"
-#include "kafka/messages/list_groups.h"
-#include "kafka_client/groups.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
+#include "common/kafka/group_description.h"
+#include "common/kafka/messages/describe_log_dirs.h"
+#include "common/kafka/messages/list_groups.h"
+#include "common/kafka_client/groups.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker::console {
 

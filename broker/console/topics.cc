@@ -6,8 +6,8 @@
 
 #include "absl/strings/numbers.h"
 #include "broker/console/text_search.h"
-#include "metadata/internal_topics.h"
-#include "metadata/partition_state.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::console {

@@ -3,10 +3,10 @@
 #include <memory>
 #include <vector>
 
-#include "base/status.h"
 #include "broker/console/json.h"
 #include "broker/monitor/cluster_json.h"
-#include "metadata/image.h"
+#include "common/base/status.h"
+#include "common/metadata/image.h"
 
 namespace broker::console {
 

@@ -5,10 +5,10 @@
 
 #include "broker/access/scram_users.h"
 #include "broker/console/changes.h"
-#include "kafka/messages/alter_user_scram_credentials.h"
-#include "kafka/messages/describe_user_scram_credentials.h"
-#include "metadata/scram_user.h"
-#include "security/identity/scram.h"
+#include "common/kafka/messages/alter_user_scram_credentials.h"
+#include "common/kafka/messages/describe_user_scram_credentials.h"
+#include "common/metadata/scram_user.h"
+#include "common/security/identity/scram.h"
 
 namespace broker::console {
 

@@ -7,10 +7,10 @@
 #include "broker/handlers/fencing.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/resolve.h"
-#include "kafka/messages/add_offsets_to_txn.h"
-#include "kafka/messages/add_partitions_to_txn.h"
-#include "metadata/internal_topics.h"
-#include "transactions/coordinators.h"
+#include "common/kafka/messages/add_offsets_to_txn.h"
+#include "common/kafka/messages/add_partitions_to_txn.h"
+#include "common/metadata/internal_topics.h"
+#include "services/transactions/coordinators.h"
 
 namespace broker::handlers {
 

@@ -1,11 +1,11 @@
-#include "kafka/messages/api_versions.h"
+#include "common/kafka/messages/api_versions.h"
 
 #include <algorithm>
 
 #include "broker/handlers/handlers.h"
 #include "broker/requests/client_login.h"
-#include "kafka/negotiation.h"
-#include "metadata/features.h"
+#include "common/kafka/negotiation.h"
+#include "common/metadata/features.h"
 
 namespace broker::handlers {
 

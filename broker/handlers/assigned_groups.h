@@ -6,8 +6,8 @@
 
 #include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
-#include "groups/coordinators.h"
-#include "kafka/messages/group_common.h"
+#include "common/kafka/messages/group_common.h"
+#include "services/groups/coordinators.h"
 
 namespace broker::handlers {
 

@@ -7,8 +7,8 @@
 #include "broker/requests/auditing.h"
 #include "broker/requests/cluster_view.h"
 #include "broker/requests/internal_topics.h"
-#include "link/sync_topics.h"
-#include "metadata/internal_topics.h"
+#include "common/metadata/internal_topics.h"
+#include "services/link/sync_topics.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

@@ -3,9 +3,9 @@
 #include <set>
 #include <string>
 
-#include "base/function.h"
 #include "broker/requests/call.h"
-#include "kafka/errors.h"
+#include "common/base/function.h"
+#include "common/kafka/errors.h"
 
 namespace broker {
 

@@ -1,12 +1,12 @@
 // CreateBackup, DescribeBackups and CutBackup.
-#include "kafka/messages/backups.h"
+#include "common/kafka/messages/backups.h"
 
 #include <algorithm>
 
 #include "broker/backup_service.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/scatter.h"
-#include "transactions/coordinators.h"
+#include "services/transactions/coordinators.h"
 
 namespace broker::handlers {
 

@@ -2,9 +2,9 @@
 #include "broker/handlers/assigned_groups.h"
 #include "broker/handlers/group_client.h"
 #include "broker/handlers/handlers.h"
-#include "kafka/messages/consumer_group_describe.h"
-#include "kafka/messages/consumer_group_heartbeat.h"
-#include "metadata/features.h"
+#include "common/kafka/messages/consumer_group_describe.h"
+#include "common/kafka/messages/consumer_group_heartbeat.h"
+#include "common/metadata/features.h"
 
 namespace broker::handlers {
 

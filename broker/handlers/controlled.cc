@@ -2,15 +2,15 @@
 // acts by what was decided.
 #include "broker/handlers/controlled.h"
 
-#include "base/contains.h"
 #include "broker/audit/topic.h"
 #include "broker/handlers/handlers.h"
 #include "broker/membership/controller_link.h"
 #include "broker/replicas/metadata_follower.h"
 #include "broker/requests/rights.h"
-#include "config/balancer_options.h"
-#include "io/shard.h"
-#include "metadata/internal_topics.h"
+#include "common/base/contains.h"
+#include "common/config/balancer_options.h"
+#include "common/io/shard.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker::handlers {
 

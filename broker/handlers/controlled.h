@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "base/function.h"
 #include "broker/requests/call.h"
+#include "common/base/function.h"
 #include "controller/service/any_request.h"
 #include "controller/service/authorization.h"
 #include "controller/service/refusals.h"

@@ -7,8 +7,8 @@
 #include "broker/handlers/controlled.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/rights.h"
-#include "kafka/messages/describe_delegation_token.h"
-#include "metadata/delegation_token.h"
+#include "common/kafka/messages/describe_delegation_token.h"
+#include "common/metadata/delegation_token.h"
 
 namespace broker::handlers {
 

@@ -4,11 +4,11 @@
 
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/testing.h"
-#include "kafka/messages/create_delegation_token.h"
-#include "kafka/messages/describe_delegation_token.h"
-#include "kafka/messages/expire_delegation_token.h"
-#include "kafka/messages/renew_delegation_token.h"
-#include "metadata/delegation_token.h"
+#include "common/kafka/messages/create_delegation_token.h"
+#include "common/kafka/messages/describe_delegation_token.h"
+#include "common/kafka/messages/expire_delegation_token.h"
+#include "common/kafka/messages/renew_delegation_token.h"
+#include "common/metadata/delegation_token.h"
 
 namespace broker::handlers {
 namespace {

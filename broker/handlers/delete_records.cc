@@ -1,9 +1,9 @@
-#include "kafka/messages/delete_records.h"
+#include "common/kafka/messages/delete_records.h"
 
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/scatter.h"
 #include "broker/requests/resolve.h"
-#include "metadata/internal_topics.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker::handlers {
 

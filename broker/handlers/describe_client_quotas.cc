@@ -1,11 +1,11 @@
-#include "kafka/messages/describe_client_quotas.h"
+#include "common/kafka/messages/describe_client_quotas.h"
 
 #include <map>
 
 #include "broker/handlers/handlers.h"
 #include "broker/requests/rights.h"
+#include "common/security/rights/quotas.h"
 #include "controller/service/refusals.h"
-#include "security/rights/quotas.h"
 
 namespace broker::handlers {
 

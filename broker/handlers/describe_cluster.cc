@@ -1,4 +1,4 @@
-#include "kafka/messages/describe_cluster.h"
+#include "common/kafka/messages/describe_cluster.h"
 
 #include "broker/handlers/handlers.h"
 #include "broker/requests/cluster_view.h"

@@ -1,4 +1,4 @@
-#include "kafka/messages/describe_configs.h"
+#include "common/kafka/messages/describe_configs.h"
 
 #include <algorithm>
 #include <set>
@@ -10,8 +10,8 @@
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/rights.h"
-#include "config/certificate_warnings.h"
-#include "config/described_config.h"
+#include "common/config/certificate_warnings.h"
+#include "common/config/described_config.h"
 #include "controller/decisions/names.h"
 
 namespace broker::handlers {

@@ -1,4 +1,4 @@
-#include "kafka/messages/describe_producers.h"
+#include "common/kafka/messages/describe_producers.h"
 
 #include <set>
 

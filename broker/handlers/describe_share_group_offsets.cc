@@ -1,6 +1,6 @@
 // The group's coordinator knows the partitions, the share coordinators their start offsets, and
 // their leaders the end offsets.
-#include "kafka/messages/describe_share_group_offsets.h"
+#include "common/kafka/messages/describe_share_group_offsets.h"
 
 #include <algorithm>
 #include <memory>
@@ -11,8 +11,8 @@
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/share_feature.h"
 #include "broker/handlers/when_all.h"
-#include "groups/coordinators.h"
-#include "share/state_client.h"
+#include "services/groups/coordinators.h"
+#include "services/share/state_client.h"
 
 namespace broker::handlers {
 

@@ -1,4 +1,4 @@
-#include "kafka/messages/describe_topic_partitions.h"
+#include "common/kafka/messages/describe_topic_partitions.h"
 
 #include <algorithm>
 #include <set>
@@ -6,8 +6,8 @@
 #include "broker/handlers/handlers.h"
 #include "broker/requests/cluster_view.h"
 #include "broker/requests/rights.h"
+#include "common/metadata/internal_topics.h"
 #include "controller/decisions/names.h"
-#include "metadata/internal_topics.h"
 
 namespace broker::handlers {
 

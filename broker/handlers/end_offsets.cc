@@ -7,8 +7,8 @@
 #include "broker/handlers/gather.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/when_all.h"
-#include "io/host.h"
-#include "kafka/messages/list_offsets.h"
+#include "common/io/host.h"
+#include "common/kafka/messages/list_offsets.h"
 
 namespace broker::handlers {
 

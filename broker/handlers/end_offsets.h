@@ -2,10 +2,10 @@
 #include <map>
 #include <string>
 
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/requests/call.h"
-#include "kafka/errors.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/kafka/errors.h"
 
 namespace broker::handlers {
 

@@ -1,9 +1,9 @@
-#include "kafka/messages/end_txn.h"
+#include "common/kafka/messages/end_txn.h"
 
 #include "broker/handlers/denials.h"
 #include "broker/handlers/fencing.h"
 #include "broker/handlers/handlers.h"
-#include "transactions/coordinators.h"
+#include "services/transactions/coordinators.h"
 
 namespace broker::handlers {
 

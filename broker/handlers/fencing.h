@@ -1,6 +1,6 @@
 #pragma once
-#include "kafka/api.h"
-#include "kafka/errors.h"
+#include "common/kafka/api.h"
+#include "common/kafka/errors.h"
 
 namespace broker::handlers {
 

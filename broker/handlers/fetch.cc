@@ -1,4 +1,4 @@
-#include "kafka/messages/fetch.h"
+#include "common/kafka/messages/fetch.h"
 
 #include <algorithm>
 
@@ -8,8 +8,8 @@
 #include "broker/requests/read_replicas.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
-#include "io/shard.h"
-#include "io/turns.h"
+#include "common/io/shard.h"
+#include "common/io/turns.h"
 #include "replication/disk_read.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"

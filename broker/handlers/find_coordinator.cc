@@ -1,4 +1,4 @@
-#include "kafka/messages/find_coordinator.h"
+#include "common/kafka/messages/find_coordinator.h"
 
 #include <optional>
 #include <set>
@@ -11,9 +11,9 @@
 #include "broker/requests/known_leaders.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
-#include "share/types.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
+#include "services/share/types.h"
 
 namespace broker::handlers {
 

@@ -7,8 +7,8 @@
 
 #include "broker/requests/call.h"
 #include "broker/requests/relay.h"
-#include "kafka/header.h"
-#include "kafka/wire.h"
+#include "common/kafka/header.h"
+#include "common/kafka/wire.h"
 
 namespace broker::handlers {
 

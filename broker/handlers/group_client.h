@@ -1,6 +1,6 @@
 #pragma once
 #include "broker/requests/call.h"
-#include "groups/coordinators.h"
+#include "services/groups/coordinators.h"
 
 namespace broker::handlers {
 

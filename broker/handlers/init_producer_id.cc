@@ -1,11 +1,11 @@
-#include "kafka/messages/init_producer_id.h"
+#include "common/kafka/messages/init_producer_id.h"
 
 #include "broker/handlers/fencing.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/producer_ids.h"
 #include "broker/requests/rights.h"
-#include "metadata/features.h"
-#include "transactions/coordinators.h"
+#include "common/metadata/features.h"
+#include "services/transactions/coordinators.h"
 
 namespace broker::handlers {
 

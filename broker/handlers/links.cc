@@ -6,14 +6,14 @@
 #include "broker/handlers/controlled.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/rights.h"
-#include "config/link_options.h"
-#include "config/value_mistakes.h"
+#include "common/config/link_options.h"
+#include "common/config/value_mistakes.h"
+#include "common/io/shard.h"
+#include "common/kafka_client/cluster.h"
+#include "common/kafka_client/secret.h"
+#include "common/metadata/features.h"
 #include "controller/decisions/security.h"
-#include "io/shard.h"
-#include "kafka_client/cluster.h"
-#include "kafka_client/secret.h"
-#include "link/secrets.h"
-#include "metadata/features.h"
+#include "services/link/secrets.h"
 
 namespace broker::handlers {
 

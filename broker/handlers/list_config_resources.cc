@@ -1,11 +1,11 @@
-#include "kafka/messages/list_config_resources.h"
+#include "common/kafka/messages/list_config_resources.h"
 
 #include <algorithm>
 
-#include "base/contains.h"
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/denials.h"
 #include "broker/handlers/handlers.h"
+#include "common/base/contains.h"
 
 namespace broker::handlers {
 

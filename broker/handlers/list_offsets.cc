@@ -1,10 +1,10 @@
-#include "kafka/messages/list_offsets.h"
+#include "common/kafka/messages/list_offsets.h"
 
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/scatter.h"
 #include "broker/requests/resolve.h"
 #include "broker/shard/fair_worker.h"
-#include "share/leader/leaders.h"
+#include "services/share/leader/leaders.h"
 
 namespace broker::handlers {
 

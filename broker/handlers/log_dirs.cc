@@ -3,13 +3,13 @@
 #include <filesystem>
 #include <map>
 
-#include "base/contains.h"
 #include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
 #include "broker/handlers/handlers.h"
-#include "io/shard.h"
-#include "kafka/messages/alter_replica_log_dirs.h"
-#include "kafka/messages/describe_log_dirs.h"
+#include "common/base/contains.h"
+#include "common/io/shard.h"
+#include "common/kafka/messages/alter_replica_log_dirs.h"
+#include "common/kafka/messages/describe_log_dirs.h"
 #include "replication/partitions.h"
 
 namespace broker::handlers {

@@ -1,4 +1,4 @@
-#include "kafka/messages/metadata.h"
+#include "common/kafka/messages/metadata.h"
 
 #include <set>
 #include <utility>
@@ -10,8 +10,8 @@
 #include "broker/requests/cluster_view.h"
 #include "broker/requests/known_leaders.h"
 #include "broker/requests/rights.h"
+#include "common/metadata/internal_topics.h"
 #include "controller/decisions/names.h"
-#include "metadata/internal_topics.h"
 
 namespace broker::handlers {
 

@@ -1,12 +1,12 @@
-#include "kafka/messages/offset_fetch.h"
+#include "common/kafka/messages/offset_fetch.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "broker/handlers/denials.h"
 #include "broker/handlers/handlers.h"
-#include "groups/coordinators.h"
-#include "groups/groups.h"
+#include "services/groups/coordinators.h"
+#include "services/groups/groups.h"
 
 namespace broker::handlers {
 

@@ -1,4 +1,4 @@
-#include "kafka/messages/offset_for_leader_epoch.h"
+#include "common/kafka/messages/offset_for_leader_epoch.h"
 
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/scatter.h"

@@ -8,14 +8,14 @@
 #include "broker/handlers/handlers.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/transaction_links.h"
-#include "coordination/replies.h"
-#include "groups/coordinators.h"
-#include "kafka/messages/offset_commit.h"
-#include "kafka/messages/offset_delete.h"
-#include "kafka/messages/txn_offset_commit.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
+#include "common/kafka/messages/offset_commit.h"
+#include "common/kafka/messages/offset_delete.h"
+#include "common/kafka/messages/txn_offset_commit.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 #include "replication/partitions.h"
+#include "services/coordination/replies.h"
+#include "services/groups/coordinators.h"
 
 namespace broker::handlers {
 

@@ -1,4 +1,4 @@
-#include "kafka/messages/produce.h"
+#include "common/kafka/messages/produce.h"
 
 #include <algorithm>
 #include <optional>
@@ -12,9 +12,9 @@
 #include "broker/requests/quotas.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
-#include "io/turns.h"
-#include "kafka/records/batch.h"
-#include "metadata/internal_topics.h"
+#include "common/io/turns.h"
+#include "common/kafka/records/batch.h"
+#include "common/metadata/internal_topics.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::handlers {

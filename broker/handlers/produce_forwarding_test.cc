@@ -7,9 +7,9 @@
 
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/testing.h"
-#include "kafka/messages/produce.h"
-#include "kafka/records/builder.h"
-#include "metadata/features.h"
+#include "common/kafka/messages/produce.h"
+#include "common/kafka/records/builder.h"
+#include "common/metadata/features.h"
 
 namespace broker::handlers {
 namespace {

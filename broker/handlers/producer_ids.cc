@@ -1,7 +1,7 @@
 #include "broker/handlers/producer_ids.h"
 
 #include "broker/membership/controller_link.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

@@ -2,10 +2,10 @@
 #include <deque>
 #include <utility>
 
-#include "base/function.h"
-#include "base/ids.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/kafka/errors.h"
 #include "controller/decisions/producer_ids.h"
-#include "kafka/errors.h"
 
 namespace io {
 class Shard;

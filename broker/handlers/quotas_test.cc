@@ -4,10 +4,10 @@
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/testing.h"
 #include "broker/requests/quotas.h"
-#include "kafka/messages/create_partitions.h"
-#include "kafka/messages/fetch.h"
-#include "kafka/messages/produce.h"
-#include "kafka/records/builder.h"
+#include "common/kafka/messages/create_partitions.h"
+#include "common/kafka/messages/fetch.h"
+#include "common/kafka/messages/produce.h"
+#include "common/kafka/records/builder.h"
 
 namespace broker::handlers {
 namespace {

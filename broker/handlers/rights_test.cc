@@ -9,9 +9,9 @@
 #include "broker/backup_service.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/testing.h"
-#include "kafka/messages/all.h"
-#include "kafka/records/builder.h"
-#include "metadata/features.h"
+#include "common/kafka/messages/all.h"
+#include "common/kafka/records/builder.h"
+#include "common/metadata/features.h"
 
 namespace broker::handlers {
 namespace {

@@ -1,8 +1,8 @@
 // SaslHandshake and SaslAuthenticate. Both fail on listeners without SASL.
 #include "broker/handlers/handlers.h"
 #include "broker/requests/client_login.h"
-#include "kafka/messages/sasl_authenticate.h"
-#include "kafka/messages/sasl_handshake.h"
+#include "common/kafka/messages/sasl_authenticate.h"
+#include "common/kafka/messages/sasl_handshake.h"
 
 namespace broker::handlers {
 

@@ -7,8 +7,8 @@
 #include "broker/requests/call.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
-#include "io/shard.h"
-#include "io/turns.h"
+#include "common/io/shard.h"
+#include "common/io/turns.h"
 #include "replication/partitions.h"
 
 namespace broker::handlers {

@@ -5,11 +5,11 @@
 #include "broker/handlers/controlled.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/rights.h"
+#include "common/kafka/messages/describe_acls.h"
+#include "common/kafka/messages/describe_user_scram_credentials.h"
+#include "common/metadata/scram_user.h"
+#include "common/security/rights/acls.h"
 #include "controller/decisions/security.h"
-#include "kafka/messages/describe_acls.h"
-#include "kafka/messages/describe_user_scram_credentials.h"
-#include "metadata/scram_user.h"
-#include "security/rights/acls.h"
 
 namespace broker::handlers {
 

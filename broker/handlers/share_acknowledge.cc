@@ -1,10 +1,10 @@
-#include "kafka/messages/share_acknowledge.h"
+#include "common/kafka/messages/share_acknowledge.h"
 
 #include <utility>
 
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/share_requests.h"
-#include "share/leader/leaders.h"
+#include "services/share/leader/leaders.h"
 
 namespace broker::handlers {
 

@@ -2,8 +2,8 @@
 #include <optional>
 
 #include "broker/requests/call.h"
-#include "kafka/errors.h"
-#include "metadata/features.h"
+#include "common/kafka/errors.h"
+#include "common/metadata/features.h"
 
 namespace broker::handlers {
 

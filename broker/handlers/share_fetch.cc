@@ -1,4 +1,4 @@
-#include "kafka/messages/share_fetch.h"
+#include "common/kafka/messages/share_fetch.h"
 
 #include <algorithm>
 #include <chrono>
@@ -11,7 +11,7 @@
 #include "broker/handlers/share_requests.h"
 #include "broker/requests/quotas.h"
 #include "replication/partitions.h"
-#include "share/leader/leaders.h"
+#include "services/share/leader/leaders.h"
 
 namespace broker::handlers {
 

@@ -1,14 +1,14 @@
 // ShareFetch and ShareAcknowledge.
-#include "kafka/messages/share_fetch.h"
+#include "common/kafka/messages/share_fetch.h"
 
 #include <gtest/gtest.h>
 
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/testing.h"
-#include "kafka/messages/produce.h"
-#include "kafka/messages/share_acknowledge.h"
-#include "kafka/records/builder.h"
-#include "metadata/features.h"
+#include "common/kafka/messages/produce.h"
+#include "common/kafka/messages/share_acknowledge.h"
+#include "common/kafka/records/builder.h"
+#include "common/metadata/features.h"
 
 namespace broker::handlers {
 namespace {

@@ -6,9 +6,9 @@
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/share_feature.h"
 #include "broker/handlers/share_state_calls.h"
-#include "groups/coordinators.h"
-#include "kafka/messages/alter_share_group_offsets.h"
-#include "kafka/messages/delete_share_group_offsets.h"
+#include "common/kafka/messages/alter_share_group_offsets.h"
+#include "common/kafka/messages/delete_share_group_offsets.h"
+#include "services/groups/coordinators.h"
 
 namespace broker::handlers {
 

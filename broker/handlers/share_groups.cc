@@ -4,8 +4,8 @@
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/share_feature.h"
 #include "broker/handlers/share_state_calls.h"
-#include "kafka/messages/share_group_describe.h"
-#include "kafka/messages/share_group_heartbeat.h"
+#include "common/kafka/messages/share_group_describe.h"
+#include "common/kafka/messages/share_group_heartbeat.h"
 
 namespace broker::handlers {
 

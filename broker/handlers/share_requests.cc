@@ -7,7 +7,7 @@
 #include "broker/handlers/when_all.h"
 #include "broker/requests/rights.h"
 #include "replication/partitions.h"
-#include "share/leader/leaders.h"
+#include "services/share/leader/leaders.h"
 
 namespace broker::handlers {
 

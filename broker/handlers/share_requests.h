@@ -7,9 +7,9 @@
 
 #include "broker/requests/call.h"
 #include "broker/requests/resolve.h"
-#include "kafka/messages/group_common.h"
-#include "kafka/rights.h"
-#include "share/leader/sessions.h"
+#include "common/kafka/messages/group_common.h"
+#include "common/kafka/rights.h"
+#include "services/share/leader/sessions.h"
 
 namespace broker::handlers {
 

@@ -8,11 +8,11 @@
 #include "broker/handlers/when_all.h"
 #include "broker/requests/rights.h"
 #include "broker/requests/share_state_links.h"
-#include "kafka/messages/delete_share_group_state.h"
-#include "kafka/messages/initialize_share_group_state.h"
-#include "kafka/messages/read_share_group_state.h"
-#include "kafka/messages/read_share_group_state_summary.h"
-#include "kafka/messages/write_share_group_state.h"
+#include "common/kafka/messages/delete_share_group_state.h"
+#include "common/kafka/messages/initialize_share_group_state.h"
+#include "common/kafka/messages/read_share_group_state.h"
+#include "common/kafka/messages/read_share_group_state_summary.h"
+#include "common/kafka/messages/write_share_group_state.h"
 
 namespace broker::handlers {
 

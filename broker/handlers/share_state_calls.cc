@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "broker/handlers/when_all.h"
-#include "groups/coordinators.h"
-#include "share/state_client.h"
+#include "services/groups/coordinators.h"
+#include "services/share/state_client.h"
 
 namespace broker::handlers {
 

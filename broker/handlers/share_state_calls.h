@@ -1,8 +1,8 @@
 // Connects share groups with the share coordinators, which keep the state of their partitions.
 #pragma once
-#include "base/function.h"
 #include "broker/requests/call.h"
-#include "groups/share_messages.h"
+#include "common/base/function.h"
+#include "services/groups/share_messages.h"
 
 namespace broker::handlers {
 

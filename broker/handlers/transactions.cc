@@ -2,15 +2,15 @@
 #include <memory>
 #include <utility>
 
-#include "base/regex.h"
 #include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
 #include "broker/handlers/handlers.h"
 #include "broker/shard/fair_worker.h"
-#include "kafka/messages/describe_transactions.h"
-#include "kafka/messages/list_transactions.h"
-#include "metadata/internal_topics.h"
-#include "transactions/coordinators.h"
+#include "common/base/regex.h"
+#include "common/kafka/messages/describe_transactions.h"
+#include "common/kafka/messages/list_transactions.h"
+#include "common/metadata/internal_topics.h"
+#include "services/transactions/coordinators.h"
 
 namespace broker::handlers {
 

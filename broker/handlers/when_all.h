@@ -3,7 +3,7 @@
 #include <memory>
 #include <utility>
 
-#include "base/function.h"
+#include "common/base/function.h"
 
 namespace broker::handlers {
 

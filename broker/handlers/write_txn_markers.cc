@@ -1,4 +1,4 @@
-#include "kafka/messages/write_txn_markers.h"
+#include "common/kafka/messages/write_txn_markers.h"
 
 #include <utility>
 
@@ -6,7 +6,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "broker/requests/transaction_links.h"
-#include "metadata/features.h"
+#include "common/metadata/features.h"
 
 namespace broker::handlers {
 

@@ -1,9 +1,9 @@
 #pragma once
-#include "base/status.h"
 #include "broker/access/link_credentials.h"
-#include "config/link_options.h"
-#include "kafka_client/settings.h"
-#include "metadata/link.h"
+#include "common/base/status.h"
+#include "common/config/link_options.h"
+#include "common/kafka_client/settings.h"
+#include "common/metadata/link.h"
 
 namespace broker::linking {
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "broker/link/client_settings.h"
-#include "config/view.h"
-#include "link/copy_rules.h"
+#include "common/config/view.h"
+#include "services/link/copy_rules.h"
 
 namespace broker::linking {
 

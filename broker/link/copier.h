@@ -11,8 +11,8 @@
 #include "broker/link/source.h"
 #include "broker/services.h"
 #include "broker/shard/link_figures.h"
-#include "config/link_options.h"
-#include "metadata/link.h"
+#include "common/config/link_options.h"
+#include "common/metadata/link.h"
 
 namespace broker::linking {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "broker/link/copier.h"
-#include "metadata/features.h"
+#include "common/metadata/features.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::linking {

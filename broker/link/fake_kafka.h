@@ -11,21 +11,21 @@
 #include <utility>
 #include <vector>
 
-#include "io/shard.h"
-#include "kafka/messages/describe_acls.h"
-#include "kafka/messages/describe_client_quotas.h"
-#include "kafka/messages/describe_configs.h"
-#include "kafka/messages/describe_groups.h"
-#include "kafka/messages/fetch.h"
-#include "kafka/messages/list_groups.h"
-#include "kafka/messages/list_offsets.h"
-#include "kafka/messages/offset_commit.h"
-#include "kafka/messages/offset_fetch.h"
-#include "kafka/records/builder.h"
-#include "kafka_client/cluster.h"
-#include "kafka_client/offsets.h"
-#include "link/sync_positions.h"
-#include "security/rights/acl.h"
+#include "common/io/shard.h"
+#include "common/kafka/messages/describe_acls.h"
+#include "common/kafka/messages/describe_client_quotas.h"
+#include "common/kafka/messages/describe_configs.h"
+#include "common/kafka/messages/describe_groups.h"
+#include "common/kafka/messages/fetch.h"
+#include "common/kafka/messages/list_groups.h"
+#include "common/kafka/messages/list_offsets.h"
+#include "common/kafka/messages/offset_commit.h"
+#include "common/kafka/messages/offset_fetch.h"
+#include "common/kafka/records/builder.h"
+#include "common/kafka_client/cluster.h"
+#include "common/kafka_client/offsets.h"
+#include "common/security/rights/acl.h"
+#include "services/link/sync_positions.h"
 
 namespace broker::linking {
 

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "base/backoff.h"
+#include "common/base/backoff.h"
 
 namespace broker::linking {
 

@@ -5,9 +5,9 @@
 
 #include "broker/link/led_copy.h"
 #include "broker/link/rate_limits.h"
-#include "io/shard.h"
-#include "kafka_client/cluster.h"
-#include "link/fetch_session.h"
+#include "common/io/shard.h"
+#include "common/kafka_client/cluster.h"
+#include "services/link/fetch_session.h"
 
 namespace broker::linking {
 

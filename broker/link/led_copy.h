@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/link_states.h"
-#include "kafka/messages/report_copies.h"
-#include "kafka_client/call.h"
-#include "link/partition_copy.h"
+#include "common/base/ids.h"
+#include "common/base/link_states.h"
+#include "common/kafka/messages/report_copies.h"
+#include "common/kafka_client/call.h"
 #include "replication/partitions.h"
+#include "services/link/partition_copy.h"
 
 namespace broker::linking {
 

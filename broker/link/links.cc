@@ -4,7 +4,7 @@
 #include "broker/link/network_peers.h"
 #include "broker/link/rate_limits.h"
 #include "broker/link/sync/supervisors.h"
-#include "io/run_on.h"
+#include "common/io/run_on.h"
 
 namespace broker::linking {
 

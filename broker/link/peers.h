@@ -2,14 +2,14 @@
 #include <chrono>
 #include <memory>
 
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/access/principal.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
+#include "common/kafka/messages/report_copies.h"
+#include "common/kafka/messages/sync_link.h"
+#include "common/kafka_client/cluster.h"
 #include "controller/service/service.h"
-#include "io/shard.h"
-#include "kafka/messages/report_copies.h"
-#include "kafka/messages/sync_link.h"
-#include "kafka_client/cluster.h"
 
 namespace broker::linking {
 

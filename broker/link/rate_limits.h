@@ -3,9 +3,9 @@
 #include <map>
 #include <mutex>
 
-#include "base/throttle.h"
-#include "base/time.h"
-#include "base/uuid.h"
+#include "common/base/throttle.h"
+#include "common/base/time.h"
+#include "common/base/uuid.h"
 
 namespace broker::linking {
 

@@ -5,8 +5,8 @@
 
 #include "broker/link/fetcher.h"
 #include "broker/link/led_copy.h"
-#include "kafka_client/cluster.h"
-#include "kafka_client/offsets.h"
+#include "common/kafka_client/cluster.h"
+#include "common/kafka_client/offsets.h"
 
 namespace broker::linking {
 

@@ -15,11 +15,11 @@
 #include "broker/link/fake_kafka.h"
 #include "broker/link/peers.h"
 #include "broker/link/sync/supervisors.h"
+#include "common/kafka/link_summary.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 #include "controller/decisions/link_progress.h"
 #include "controller/decisions/links.h"
-#include "kafka/link_summary.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
 
 namespace broker::linking {
 

@@ -1,10 +1,10 @@
 #pragma once
 #include <string>
 
-#include "base/status.h"
+#include "common/base/status.h"
+#include "common/kafka/errors.h"
 #include "controller/rpc/messages.h"
 #include "controller/service/service.h"
-#include "kafka/errors.h"
 
 /// How the active controller's answer comes through another node: as it would come from one in this
 /// process.

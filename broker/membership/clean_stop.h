@@ -1,7 +1,7 @@
 #pragma once
 #include <cstdint>
 
-#include "base/status.h"
+#include "common/base/status.h"
 
 namespace storage {
 class Store;

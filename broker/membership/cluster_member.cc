@@ -8,9 +8,9 @@
 #include "broker/membership/formation.h"
 #include "broker/membership/initial_users.h"
 #include "broker/membership/peer_query.h"
+#include "common/io/run_on.h"
+#include "common/io/transport/handshakes.h"
 #include "controller/quorum/known_topics.h"
-#include "io/run_on.h"
-#include "io/transport/handshakes.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

@@ -7,17 +7,17 @@
 #include <vector>
 
 #include "absl/container/flat_hash_set.h"
-#include "base/ids.h"
-#include "base/status.h"
 #include "broker/membership/link_faults.h"
 #include "broker/membership/recovery_guard.h"
 #include "broker/settings.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/io/transport/server.h"
 #include "controller/quorum/peers.h"
 #include "controller/rpc/client.h"
 #include "controller/rpc/endpoint.h"
 #include "controller/service/service.h"
-#include "io/shard.h"
-#include "io/transport/server.h"
 
 namespace grpc {
 class Service;

@@ -8,13 +8,13 @@
 #include <string>
 #include <utility>
 
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/time.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
 #include "controller/rpc/client.h"
 #include "controller/service/any_request.h"
 #include "controller/service/service.h"
-#include "io/shard.h"
 
 namespace broker {
 

@@ -7,8 +7,8 @@
 #include <thread>
 
 #include "broker/membership/registration.h"
+#include "common/io/run_on.h"
 #include "controller/service/testing.h"
-#include "io/run_on.h"
 #include "storage/store/memory_store.h"
 
 namespace broker {

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "absl/random/random.h"
-#include "base/contains.h"
-#include "config/server_properties.h"
+#include "common/base/contains.h"
+#include "common/config/server_properties.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

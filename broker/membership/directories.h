@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "broker/settings.h"
-#include "io/disk.h"
+#include "common/base/status.h"
+#include "common/io/disk.h"
 
 namespace broker {
 

@@ -6,9 +6,9 @@
 
 #include "absl/random/random.h"
 #include "broker/membership/peer_query.h"
+#include "common/io/transport/server.h"
 #include "controller/rpc/client.h"
 #include "controller/rpc/endpoint.h"
-#include "io/transport/server.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

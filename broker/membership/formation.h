@@ -2,10 +2,10 @@
 #include <functional>
 #include <memory>
 
-#include "base/status.h"
 #include "broker/settings.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
 #include "controller/quorum/log_store.h"
-#include "io/shard.h"
 
 namespace transport {
 class Security;

@@ -1,10 +1,10 @@
 #pragma once
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/membership/registration.h"
-#include "io/event_loop.h"
-#include "io/shard.h"
-#include "io/watchdog.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/event_loop.h"
+#include "common/io/shard.h"
+#include "common/io/watchdog.h"
 
 namespace broker {
 

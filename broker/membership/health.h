@@ -6,12 +6,12 @@
 #include <utility>
 #include <vector>
 
-#include "base/function.h"
 #include "broker/membership/slow_disk.h"
 #include "broker/membership/stalls.h"
 #include "broker/settings.h"
-#include "io/shard.h"
-#include "kafka/messages/degradation.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
+#include "common/kafka/messages/degradation.h"
 
 namespace controller {
 class Service;

@@ -1,6 +1,6 @@
 #include "broker/membership/initial_users.h"
 
-#include "base/text_file.h"
+#include "common/base/text_file.h"
 
 namespace broker {
 

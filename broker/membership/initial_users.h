@@ -2,8 +2,8 @@
 #include <map>
 #include <string>
 
-#include "base/status.h"
 #include "broker/settings.h"
+#include "common/base/status.h"
 
 namespace broker {
 

@@ -5,7 +5,7 @@
 #include <unistd.h>
 #include <cstdio>
 #include <fstream>
-#include "base/file.h"
+#include "common/base/file.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

@@ -5,9 +5,9 @@
 #include <set>
 #include <string>
 
-#include "base/status.h"
-#include "io/file_watch.h"
-#include "io/shard.h"
+#include "common/base/status.h"
+#include "common/io/file_watch.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

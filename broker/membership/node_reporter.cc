@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "config/shared_options.h"
-#include "io/trusted_clock.h"
+#include "common/config/shared_options.h"
+#include "common/io/trusted_clock.h"
 
 namespace broker {
 

@@ -1,10 +1,10 @@
 #pragma once
 #include <memory>
 
-#include "base/function.h"
 #include "broker/membership/controller_link.h"
 #include "broker/settings.h"
-#include "kafka/messages/report_node.h"
+#include "common/base/function.h"
+#include "common/kafka/messages/report_node.h"
 
 namespace broker {
 

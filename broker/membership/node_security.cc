@@ -1,12 +1,12 @@
 #include "broker/membership/node_security.h"
 
-#include "base/check.h"
-#include "config/listener_options.h"
-#include "io/host.h"
-#include "io/shard.h"
-#include "io/transport/key_trial.h"
-#include "security/identity/certificate.h"
-#include "security/identity/trust.h"
+#include "common/base/check.h"
+#include "common/config/listener_options.h"
+#include "common/io/host.h"
+#include "common/io/shard.h"
+#include "common/io/transport/key_trial.h"
+#include "common/security/identity/certificate.h"
+#include "common/security/identity/trust.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

@@ -1,10 +1,10 @@
 #pragma once
 #include <memory>
 
-#include "base/status.h"
 #include "broker/access/access.h"
 #include "broker/settings.h"
-#include "io/transport/security.h"
+#include "common/base/status.h"
+#include "common/io/transport/security.h"
 
 namespace broker {
 

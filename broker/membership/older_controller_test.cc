@@ -3,11 +3,11 @@
 
 #include <future>
 
-#include "base/bytes.h"
 #include "broker/membership/controller_link.h"
+#include "common/base/bytes.h"
+#include "common/io/run_on.h"
 #include "controller/rpc/fixture.h"
 #include "controller/service/testing.h"
-#include "io/run_on.h"
 #include "storage/store/memory_store.h"
 
 namespace broker {

@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "io/run_on.h"
+#include "common/io/run_on.h"
 
 namespace broker {
 

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "broker/settings.h"
+#include "common/io/shard.h"
 #include "controller/raft/configuration.h"
 #include "controller/rpc/client.h"
-#include "io/shard.h"
 
 namespace broker {
 

@@ -3,8 +3,8 @@
 #include <map>
 #include <string>
 
-#include "base/status.h"
 #include "broker/settings.h"
+#include "common/base/status.h"
 #include "controller/quorum/log_store.h"
 #include "controller/quorum/rows.h"
 #include "controller/rpc/client.h"

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
-#include "metadata/partition_state.h"
+#include "common/metadata/partition_state.h"
 
 namespace broker {
 

@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "broker/membership/peer_query.h"
+#include "common/base/status.h"
+#include "common/metadata/image.h"
 #include "controller/quorum/rows.h"
-#include "metadata/image.h"
 
 namespace broker {
 

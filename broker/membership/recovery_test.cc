@@ -4,9 +4,9 @@
 
 #include "broker/membership/recovery_guard.h"
 #include "broker/membership/recovery_plan.h"
+#include "common/metadata/records.h"
+#include "common/metadata/snapshot.h"
 #include "controller/rpc/wire.h"
-#include "metadata/records.h"
-#include "metadata/snapshot.h"
 #include "storage/store/memory_store.h"
 
 namespace broker {

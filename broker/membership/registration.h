@@ -5,12 +5,12 @@
 #include <optional>
 #include <string>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/membership/controller_link.h"
 #include "broker/membership/health.h"
 #include "broker/membership/session.h"
-#include "metadata/image.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/metadata/image.h"
 
 namespace broker {
 

@@ -1,7 +1,7 @@
 #pragma once
 #include <cstdint>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace broker {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/pace.h"
+#include "common/base/pace.h"
 
 namespace broker {
 

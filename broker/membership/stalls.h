@@ -1,8 +1,8 @@
 #pragma once
 #include <optional>
 
-#include "base/probation.h"
-#include "base/time.h"
+#include "common/base/probation.h"
+#include "common/base/time.h"
 
 namespace broker {
 

@@ -3,14 +3,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/check.h"
 #include "broker/access/access.h"
 #include "broker/membership/formation.h"
 #include "broker/membership/node_security.h"
+#include "common/base/check.h"
+#include "common/io/posix_disk.h"
 #include "controller/decisions/recovery.h"
 #include "controller/quorum/log_scan.h"
 #include "controller/quorum/recovery.h"
-#include "io/posix_disk.h"
 #include "storage/store/rocks_store.h"
 
 namespace broker {

@@ -1,10 +1,10 @@
 #pragma once
 #include <memory>
 
-#include "base/status.h"
 #include "broker/membership/directories.h"
 #include "broker/membership/recovery_plan.h"
 #include "broker/settings.h"
+#include "common/base/status.h"
 #include "storage/store/store.h"
 
 namespace broker {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "base/contains.h"
 #include "broker/metrics/partition_changes.h"
-#include "metadata/partition_state.h"
+#include "common/base/contains.h"
+#include "common/metadata/partition_state.h"
 
 namespace broker::metrics {
 

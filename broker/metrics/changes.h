@@ -4,10 +4,10 @@
 #include <string>
 #include <utility>
 
-#include "base/ids.h"
-#include "base/time.h"
-#include "metadata/delta.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/image.h"
 
 namespace broker::metrics {
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "metadata/records.h"
+#include "common/metadata/records.h"
 
 namespace broker::metrics {
 namespace {

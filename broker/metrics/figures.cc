@@ -5,14 +5,14 @@
 
 #include "broker/backup_service.h"
 #include "broker/services.h"
+#include "common/io/process.h"
+#include "common/io/shard.h"
+#include "common/kafka/backup_status.h"
 #include "controller/service/service.h"
-#include "groups/coordinators.h"
-#include "io/process.h"
-#include "io/shard.h"
-#include "kafka/backup_status.h"
 #include "replication/partitions.h"
-#include "share/leader/leaders.h"
-#include "transactions/coordinators.h"
+#include "services/groups/coordinators.h"
+#include "services/share/leader/leaders.h"
+#include "services/transactions/coordinators.h"
 
 namespace broker::metrics {
 

@@ -11,14 +11,14 @@
 #include <variant>
 #include <vector>
 
-#include "base/histogram.h"
-#include "base/ids.h"
 #include "broker/shard/bucket_figures.h"
 #include "broker/shard/counters.h"
 #include "broker/shard/link_figures.h"
-#include "io/turns.h"
-#include "kafka/messages/balance.h"
-#include "share/leader/stats.h"
+#include "common/base/histogram.h"
+#include "common/base/ids.h"
+#include "common/io/turns.h"
+#include "common/kafka/messages/balance.h"
+#include "services/share/leader/stats.h"
 
 namespace controller {
 class Service;

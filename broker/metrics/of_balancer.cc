@@ -4,8 +4,8 @@
 #include <span>
 
 #include "broker/metrics/table.h"
-#include "metadata/broker_flags.h"
-#include "metadata/move.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/move.h"
 
 namespace broker::metrics {
 

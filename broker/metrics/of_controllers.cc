@@ -1,7 +1,7 @@
 // The cluster's metadata, and who decides on it. Most is told by the active controller alone, so
 // that a sum over all brokers is right.
 #include "broker/metrics/table.h"
-#include "metadata/broker_flags.h"
+#include "common/metadata/broker_flags.h"
 
 namespace broker::metrics {
 

@@ -3,7 +3,7 @@
 
 #include "absl/strings/ascii.h"
 #include "broker/metrics/table.h"
-#include "groups/effects.h"
+#include "services/groups/effects.h"
 
 namespace broker::metrics {
 

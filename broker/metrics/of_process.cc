@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/metrics/table.h"
-#include "io/descriptors.h"
+#include "common/io/descriptors.h"
 
 namespace broker::metrics {
 

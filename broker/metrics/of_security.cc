@@ -1,6 +1,6 @@
 // Metrics of authentication, authorization, auditing and quotas.
 #include "broker/metrics/table.h"
-#include "security/rights/acls.h"
+#include "common/security/rights/acls.h"
 
 namespace broker::metrics {
 

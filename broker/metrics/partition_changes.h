@@ -1,8 +1,8 @@
 #pragma once
 
-#include "base/contains.h"
-#include "base/ids.h"
-#include "metadata/image.h"
+#include "common/base/contains.h"
+#include "common/base/ids.h"
+#include "common/metadata/image.h"
 
 /// Helpers that classify changes of a partition's metadata.
 namespace broker::metrics {

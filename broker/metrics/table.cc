@@ -6,7 +6,7 @@
 #include <cmath>
 #include <sstream>
 
-#include "base/check.h"
+#include "common/base/check.h"
 
 namespace broker::metrics {
 

@@ -5,8 +5,8 @@
 #include <type_traits>
 #include <vector>
 
-#include "base/histogram.h"
 #include "broker/metrics/observed.h"
+#include "common/base/histogram.h"
 
 namespace prometheus {
 struct MetricFamily;

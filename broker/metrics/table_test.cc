@@ -6,10 +6,10 @@
 #include <set>
 #include <sstream>
 
-#include "base/source_tree.h"
-#include "config/balancer_options.h"
-#include "metadata/delta.h"
-#include "metadata/records.h"
+#include "common/base/source_tree.h"
+#include "common/config/balancer_options.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 
 namespace broker::metrics {
 namespace {

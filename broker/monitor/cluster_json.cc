@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "metadata/drained.h"
-#include "metadata/partition_state.h"
-#include "metadata/restart.h"
+#include "common/metadata/drained.h"
+#include "common/metadata/partition_state.h"
+#include "common/metadata/restart.h"
 
 namespace broker::monitor {
 

@@ -3,8 +3,8 @@
 #include <map>
 #include <string>
 
-#include "base/status.h"
-#include "metadata/image.h"
+#include "common/base/status.h"
+#include "common/metadata/image.h"
 
 /// The cluster as its metadata has it, for scripts, as JSON.
 namespace broker::monitor {

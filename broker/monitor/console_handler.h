@@ -3,10 +3,10 @@
 
 #include "broker/access/principal.h"
 #include "broker/settings.h"
-#include "config/view.h"
-#include "io/http/server.h"
-#include "metadata/delta.h"
-#include "metadata/image.h"
+#include "common/config/view.h"
+#include "common/io/http/server.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/image.h"
 
 namespace broker {
 

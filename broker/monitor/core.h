@@ -13,7 +13,7 @@
 #include "broker/monitor/http_auth.h"
 #include "broker/monitor/monitor.h"
 #include "broker/monitor/survey.h"
-#include "io/http/server.h"
+#include "common/io/http/server.h"
 
 namespace broker {
 

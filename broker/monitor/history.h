@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "base/histogram.h"
-#include "base/time.h"
 #include "broker/metrics/observed.h"
 #include "broker/monitor/survey.h"
+#include "common/base/histogram.h"
+#include "common/base/time.h"
 
 namespace broker::monitor {
 

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "io/host.h"
-#include "kafka/printable.h"
-#include "security/identity/crypto.h"
+#include "common/io/host.h"
+#include "common/kafka/printable.h"
+#include "common/security/identity/crypto.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::monitor {

@@ -3,14 +3,14 @@
 #include <optional>
 #include <string>
 
-#include "base/expected.h"
-#include "base/function.h"
 #include "broker/access/access.h"
 #include "broker/access/passwords.h"
 #include "broker/audit/trail.h"
 #include "broker/shard/log_limiter.h"
-#include "io/http/server.h"
-#include "security/rights/authorizer.h"
+#include "common/base/expected.h"
+#include "common/base/function.h"
+#include "common/io/http/server.h"
+#include "common/security/rights/authorizer.h"
 
 namespace broker::monitor {
 

@@ -4,9 +4,9 @@
 
 #include "broker/monitor/core.h"
 #include "broker/services.h"
-#include "io/host.h"
-#include "io/run_on.h"
-#include "io/shard.h"
+#include "common/io/host.h"
+#include "common/io/run_on.h"
+#include "common/io/shard.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

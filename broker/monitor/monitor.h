@@ -3,10 +3,10 @@
 #include <memory>
 #include <vector>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/monitor/probes.h"
 #include "broker/settings.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
 #include "controller/service/service.h"
 
 namespace http {

@@ -5,9 +5,9 @@
 #include <future>
 
 #include "broker/access/access.h"
+#include "common/io/run_on.h"
+#include "common/io/socket_fixture.h"
 #include "controller/service/testing.h"
-#include "io/run_on.h"
-#include "io/socket_fixture.h"
 #include "storage/store/memory_store.h"
 
 namespace broker {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "base/contains.h"
-#include "metadata/broker_flags.h"
+#include "common/base/contains.h"
+#include "common/metadata/broker_flags.h"
 
 namespace broker::probes {
 

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/time.h"
-#include "kafka/messages/degradation.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/degradation.h"
+#include "common/metadata/image.h"
 
 /// What the probes of a node answer. Pure: told the time, and what the node knows.
 namespace broker::probes {

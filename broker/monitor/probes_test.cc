@@ -2,9 +2,9 @@
 
 #include <gmock/gmock.h>
 
-#include "config/broker_options.h"
-#include "metadata/delta.h"
-#include "metadata/records.h"
+#include "common/config/broker_options.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 
 namespace broker::probes {
 namespace {

@@ -7,7 +7,7 @@
 #include "broker/monitor/core.h"
 #include "broker/schema_registry.h"
 #include "broker/services.h"
-#include "io/process.h"
+#include "common/io/process.h"
 #include "replication/partitions.h"
 
 namespace broker {

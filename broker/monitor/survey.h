@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/function.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

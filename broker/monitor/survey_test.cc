@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "io/fake_shards.h"
+#include "common/io/fake_shards.h"
 
 namespace broker {
 namespace {

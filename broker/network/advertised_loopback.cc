@@ -1,7 +1,7 @@
 #include "broker/network/advertised_loopback.h"
 
-#include "io/host.h"
-#include "io/loopback.h"
+#include "common/io/host.h"
+#include "common/io/loopback.h"
 
 namespace broker {
 

@@ -5,11 +5,11 @@
 #include <type_traits>
 #include <utility>
 
-#include "base/function.h"
 #include "broker/audit/changes.h"
 #include "broker/network/route.h"
 #include "broker/requests/call.h"
-#include "kafka/header.h"
+#include "common/base/function.h"
+#include "common/kafka/header.h"
 
 /// Records changes in the audit trail. This sits between dispatch and the handlers, which requests
 /// from the Kafka port, gRPC and the console all pass through.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "kafka/header.h"
+#include "common/kafka/header.h"
 
 namespace broker {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/network/kafka_client.h"
-#include "kafka_client/call.h"
+#include "common/kafka_client/call.h"
 
 namespace broker {
 

@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/status.h"
-#include "io/socket_shutdown.h"
+#include "common/base/status.h"
+#include "common/io/socket_shutdown.h"
 
 namespace broker {
 

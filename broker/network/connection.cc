@@ -4,12 +4,12 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
-#include "base/endian.h"
 #include "broker/network/dispatch.h"
 #include "broker/requests/quotas.h"
 #include "broker/requests/relay.h"
-#include "io/host.h"
-#include "kafka/header.h"
+#include "common/base/endian.h"
+#include "common/io/host.h"
+#include "common/kafka/header.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

@@ -15,8 +15,8 @@
 #include "broker/requests/pipeline.h"
 #include "broker/requests/produce_window.h"
 #include "broker/shard/client_delay.h"
-#include "io/shard.h"
-#include "io/socket.h"
+#include "common/io/shard.h"
+#include "common/io/socket.h"
 
 namespace broker {
 

@@ -4,7 +4,7 @@
 
 #include "broker/network/connection.h"
 #include "broker/requests/relay.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

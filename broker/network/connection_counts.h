@@ -5,9 +5,9 @@
 #include <string>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/time.h"
 #include "broker/network/connection_limits.h"
-#include "security/rights/usage.h"
+#include "common/base/time.h"
+#include "common/security/rights/usage.h"
 
 namespace broker {
 

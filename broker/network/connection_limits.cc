@@ -5,10 +5,10 @@
 #include <string_view>
 
 #include "absl/strings/ascii.h"
-#include "config/listener_key.h"
-#include "config/view.h"
-#include "io/descriptors.h"
-#include "io/host.h"
+#include "common/config/listener_key.h"
+#include "common/config/view.h"
+#include "common/io/descriptors.h"
+#include "common/io/host.h"
 
 namespace broker {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "broker/settings.h"
-#include "metadata/image.h"
+#include "common/metadata/image.h"
 
 namespace broker {
 

@@ -7,11 +7,11 @@
 #include "broker/network/advertised_loopback.h"
 #include "broker/requests/auditing.h"
 #include "broker/shard/client_usage.h"
-#include "io/descriptors.h"
-#include "io/heap.h"
-#include "io/host.h"
-#include "io/process.h"
-#include "io/tls/stream.h"
+#include "common/io/descriptors.h"
+#include "common/io/heap.h"
+#include "common/io/host.h"
+#include "common/io/process.h"
+#include "common/io/tls/stream.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

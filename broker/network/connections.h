@@ -7,13 +7,13 @@
 #include <vector>
 
 #include "absl/container/flat_hash_set.h"
-#include "base/time.h"
 #include "broker/access/access.h"
 #include "broker/network/connection.h"
 #include "broker/network/connection_counts.h"
 #include "broker/network/idle_heap.h"
 #include "broker/peers/relayed_client.h"
 #include "broker/services.h"
+#include "common/base/time.h"
 
 namespace broker {
 

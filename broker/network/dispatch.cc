@@ -1,7 +1,7 @@
 #include "broker/network/dispatch.h"
 
 #include "broker/network/serve.h"
-#include "kafka/negotiation.h"
+#include "common/kafka/negotiation.h"
 
 namespace broker {
 

@@ -1,11 +1,11 @@
 #pragma once
 #include <memory>
 
-#include "base/status.h"
 #include "broker/requests/call.h"
 #include "broker/requests/pipeline.h"
-#include "kafka/api.h"
-#include "kafka/header.h"
+#include "common/base/status.h"
+#include "common/kafka/api.h"
+#include "common/kafka/header.h"
 
 namespace broker {
 

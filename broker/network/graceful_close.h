@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/time.h"
-#include "kafka/api.h"
+#include "common/base/time.h"
+#include "common/kafka/api.h"
 
 namespace broker {
 

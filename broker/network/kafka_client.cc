@@ -10,9 +10,9 @@
 #include "broker/requests/call.h"
 #include "broker/requests/quota_wait.h"
 #include "broker/requests/relay.h"
-#include "io/host.h"
-#include "io/run_on.h"
-#include "io/shard.h"
+#include "common/io/host.h"
+#include "common/io/run_on.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

@@ -4,11 +4,11 @@
 #include <set>
 #include <string>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/access/principal.h"
 #include "broker/services.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
 
 namespace broker {
 

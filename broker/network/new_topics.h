@@ -1,7 +1,7 @@
 #pragma once
-#include "base/function.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/call.h"
+#include "common/base/function.h"
 
 namespace broker {
 

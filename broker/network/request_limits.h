@@ -3,8 +3,8 @@
 #include <cstddef>
 #include <limits>
 
-#include "base/status.h"
-#include "kafka/wire.h"
+#include "common/base/status.h"
+#include "common/kafka/wire.h"
 
 namespace broker {
 

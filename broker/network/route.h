@@ -2,9 +2,9 @@
 #include <optional>
 #include <string>
 
-#include "base/ids.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/call.h"
+#include "common/base/ids.h"
 
 namespace broker {
 

@@ -14,8 +14,8 @@
 #include "broker/network/slices.h"
 #include "broker/requests/relay.h"
 #include "broker/requests/worker_job.h"
-#include "kafka/header.h"
-#include "kafka/messages/all.h"
+#include "common/kafka/header.h"
+#include "common/kafka/messages/all.h"
 
 // X(key, effect, name of its messages), for the requests of running producers and consumers.
 #define MOLDAU_DATA_APIS(X)                                      \

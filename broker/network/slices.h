@@ -8,16 +8,16 @@
 #include <utility>
 
 #include "broker/requests/call.h"
-#include "kafka/header.h"
-#include "kafka/messages/consumer_group_describe.h"
-#include "kafka/messages/delete_groups.h"
-#include "kafka/messages/describe_configs.h"
-#include "kafka/messages/describe_groups.h"
-#include "kafka/messages/describe_share_group_offsets.h"
-#include "kafka/messages/describe_transactions.h"
-#include "kafka/messages/find_coordinator.h"
-#include "kafka/messages/offset_fetch.h"
-#include "kafka/messages/share_group_describe.h"
+#include "common/kafka/header.h"
+#include "common/kafka/messages/consumer_group_describe.h"
+#include "common/kafka/messages/delete_groups.h"
+#include "common/kafka/messages/describe_configs.h"
+#include "common/kafka/messages/describe_groups.h"
+#include "common/kafka/messages/describe_share_group_offsets.h"
+#include "common/kafka/messages/describe_transactions.h"
+#include "common/kafka/messages/find_coordinator.h"
+#include "common/kafka/messages/offset_fetch.h"
+#include "common/kafka/messages/share_group_describe.h"
 
 namespace broker {
 

@@ -1,7 +1,7 @@
 #include "broker/node/image_cluster.h"
 
-#include "config/view.h"
-#include "metadata/deleted_topic.h"
+#include "common/config/view.h"
+#include "common/metadata/deleted_topic.h"
 
 namespace broker {
 

@@ -5,8 +5,8 @@
 
 #include "broker/settings.h"
 #include "broker/shard/local.h"
-#include "groups/cluster.h"
-#include "metadata/group_settings.h"
+#include "common/metadata/group_settings.h"
+#include "services/groups/cluster.h"
 
 namespace broker {
 

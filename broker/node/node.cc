@@ -14,10 +14,10 @@
 #include "broker/node/node_parts.h"
 #include "broker/peers/share_drain_calls.h"
 #include "broker/rpc/broker_produce.h"
+#include "common/io/host.h"
+#include "common/io/posix_disk.h"
+#include "common/io/run_on.h"
 #include "controller/quorum/sealed.h"
-#include "io/host.h"
-#include "io/posix_disk.h"
-#include "io/run_on.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

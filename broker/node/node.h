@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "broker/settings.h"
+#include "common/base/status.h"
 
 namespace io {
 class Disk;

@@ -43,16 +43,16 @@
 #include "broker/shard/client_usage.h"
 #include "broker/shard/fair_worker.h"
 #include "broker/tiering/tiers.h"
-#include "groups/coordinators.h"
-#include "io/shard.h"
-#include "io/socket.h"
-#include "io/transport/reflection.h"
-#include "io/transport/security.h"
+#include "common/io/shard.h"
+#include "common/io/socket.h"
+#include "common/io/transport/reflection.h"
+#include "common/io/transport/security.h"
 #include "replication/partitions.h"
 #include "replication/streams/streams.h"
-#include "share/leader/leaders.h"
+#include "services/groups/coordinators.h"
+#include "services/share/leader/leaders.h"
+#include "services/transactions/coordinators.h"
 #include "storage/store/rocks_store.h"
-#include "transactions/coordinators.h"
 
 namespace broker {
 

@@ -9,8 +9,8 @@
 #include "broker/replicas/cleaning.h"
 #include "broker/replicas/move_options.h"
 #include "broker/replicas/set_aside.h"
-#include "config/view.h"
-#include "io/run_on.h"
+#include "common/config/view.h"
+#include "common/io/run_on.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

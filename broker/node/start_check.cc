@@ -6,7 +6,7 @@
 #include "broker/membership/initial_users.h"
 #include "broker/membership/node_security.h"
 #include "broker/tiering/bucket_setup.h"
-#include "io/posix_disk.h"
+#include "common/io/posix_disk.h"
 
 namespace broker {
 

@@ -1,6 +1,6 @@
 #pragma once
-#include "base/status.h"
 #include "broker/settings.h"
+#include "common/base/status.h"
 
 namespace broker {
 

@@ -5,8 +5,8 @@
 #include "broker/handlers/producer_ids.h"
 #include "broker/requests/transaction_links.h"
 #include "broker/shard/local.h"
-#include "metadata/features.h"
-#include "transactions/environment.h"
+#include "common/metadata/features.h"
+#include "services/transactions/environment.h"
 
 namespace broker {
 

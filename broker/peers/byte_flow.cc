@@ -6,8 +6,8 @@
 #include <iterator>
 #include <utility>
 
-#include "base/check.h"
-#include "base/protobuf.h"
+#include "common/base/check.h"
+#include "common/base/protobuf.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/pieces.h"
-#include "base/status.h"
-#include "io/shard.h"
-#include "io/socket.h"
+#include "common/base/function.h"
+#include "common/base/pieces.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/io/socket.h"
 #include "replication/streams/buffers.h"
 
 namespace grpc {

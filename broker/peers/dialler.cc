@@ -9,12 +9,12 @@
 #include <map>
 #include <utility>
 
-#include "base/check.h"
 #include "broker/peers/byte_flow.h"
-#include "io/transport/call_tracker.h"
-#include "io/transport/channel.h"
-#include "io/transport/convert.h"
-#include "io/transport/security.h"
+#include "common/base/check.h"
+#include "common/io/transport/call_tracker.h"
+#include "common/io/transport/channel.h"
+#include "common/io/transport/convert.h"
+#include "common/io/transport/security.h"
 
 namespace broker::rpc {
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "broker/peers/relayed_client.h"
-#include "io/shard.h"
-#include "io/socket.h"
+#include "common/io/shard.h"
+#include "common/io/socket.h"
 
 namespace transport {
 class Security;

@@ -6,8 +6,8 @@
 
 #include "broker/peers/dialler.h"
 #include "broker/peers/transaction_stream.h"
-#include "io/run_on.h"
-#include "io/transport/caller.h"
+#include "common/io/run_on.h"
+#include "common/io/transport/caller.h"
 
 namespace broker::rpc {
 

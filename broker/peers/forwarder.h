@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
 #include "broker/peers/relayed_client.h"
-#include "io/shard.h"
-#include "io/socket.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/io/socket.h"
 
 namespace grpc {
 class ByteBuffer;

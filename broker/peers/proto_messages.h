@@ -3,11 +3,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/bytes.h"
-#include "base/endian.h"
-#include "base/status.h"
-#include "base/uuid.h"
-#include "kafka/errors.h"
+#include "common/base/bytes.h"
+#include "common/base/endian.h"
+#include "common/base/status.h"
+#include "common/base/uuid.h"
+#include "common/kafka/errors.h"
 
 /// Helpers for the generated messages of proto/broker.proto.
 namespace broker::rpc {

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "broker/access/principal.h"
-#include "config/differences.h"
+#include "common/config/differences.h"
 
 namespace broker::rpc {
 

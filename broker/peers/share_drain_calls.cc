@@ -6,7 +6,7 @@
 
 #include "broker/peers/forwarder.h"
 #include "broker/peers/proto_messages.h"
-#include "io/transport/convert.h"
+#include "common/io/transport/convert.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

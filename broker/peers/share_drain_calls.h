@@ -1,12 +1,12 @@
 #pragma once
 #include <chrono>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "io/shard.h"
-#include "share/leader/moves.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "services/share/leader/moves.h"
 
 /// DrainSharePartitions of proto/broker.proto, which brokers send to a leader that is being moved.
 namespace broker::rpc {

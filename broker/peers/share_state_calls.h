@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "io/shard.h"
-#include "share/state/requests.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "services/share/state/requests.h"
 
 /// ShareState of proto/broker.proto, which brokers send to share coordinators.
 namespace broker::rpc {

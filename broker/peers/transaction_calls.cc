@@ -4,11 +4,11 @@
 
 #include <utility>
 
-#include "base/protobuf.h"
 #include "broker/peers/forwarder.h"
 #include "broker/peers/proto_messages.h"
 #include "broker/peers/transaction_stream.h"
-#include "io/transport/convert.h"
+#include "common/base/protobuf.h"
+#include "common/io/transport/convert.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

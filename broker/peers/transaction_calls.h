@@ -6,14 +6,14 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "io/shard.h"
-#include "kafka/errors.h"
-#include "kafka/records/markers.h"
-#include "transactions/records.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/records/markers.h"
+#include "services/transactions/records.h"
 
 namespace broker::rpc {
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "broker/peers/proto_messages.h"
-#include "io/transport/direct/shard_hint.h"
+#include "common/io/transport/direct/shard_hint.h"
 #include "proto/transaction_stream.pb.h"
 
 namespace broker::rpc {

@@ -5,10 +5,10 @@
 #include <memory>
 #include <string>
 
-#include "base/function.h"
-#include "base/status.h"
-#include "io/shard.h"
-#include "io/transport/reconnecting_stream.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/io/transport/reconnecting_stream.h"
 
 namespace broker::rpc {
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "common/kafka/printable.h"
 #include "controller/service/denial.h"
-#include "kafka/printable.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker::schemas {

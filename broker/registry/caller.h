@@ -9,9 +9,9 @@
 #include "broker/registry/throttle.h"
 #include "broker/settings.h"
 #include "broker/shard/fair_worker.h"
-#include "metadata/image.h"
-#include "registry/api/api.h"
-#include "security/rights/authorizer.h"
+#include "common/metadata/image.h"
+#include "common/security/rights/authorizer.h"
+#include "services/registry/api/api.h"
 
 namespace broker::schemas {
 

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "io/descriptors.h"
-#include "io/host.h"
-#include "io/run_on.h"
+#include "common/io/descriptors.h"
+#include "common/io/host.h"
+#include "common/io/run_on.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::schemas {

@@ -1,12 +1,12 @@
 #pragma once
 #include <cstdint>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
 
-/// The shell around the pure schema registry of registry/. See decision 41.
+/// The shell around the pure schema registry of services/registry/. See decision 41.
 namespace broker::schemas {
 
 /// The partition in which the registry stores its records, wherever its leader is. Until its topic

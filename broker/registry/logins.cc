@@ -7,7 +7,7 @@
 #include "absl/strings/match.h"
 #include "broker/access/tokens.h"
 #include "broker/requests/client_login.h"
-#include "metadata/delegation_token.h"
+#include "common/metadata/delegation_token.h"
 
 namespace broker::schemas {
 

@@ -4,9 +4,9 @@
 #include <limits>
 #include <utility>
 
-#include "base/backoff.h"
-#include "kafka/records/compression.h"
-#include "kafka/records/records.h"
+#include "common/base/backoff.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/records.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::schemas {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "broker/registry/log.h"
-#include "io/shard.h"
-#include "registry/core/state.h"
+#include "common/io/shard.h"
+#include "services/registry/core/state.h"
 
 namespace broker::schemas {
 

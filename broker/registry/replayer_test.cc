@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/registry/testing.h"
-#include "kafka/records/builder.h"
+#include "common/kafka/records/builder.h"
 
 namespace broker::schemas {
 namespace {

@@ -3,9 +3,9 @@
 #include <chrono>
 #include <utility>
 
-#include "config/view.h"
-#include "io/host.h"
-#include "io/run_on.h"
+#include "common/config/view.h"
+#include "common/io/host.h"
+#include "common/io/run_on.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::schemas {

@@ -13,7 +13,7 @@
 #include "broker/registry/writer.h"
 #include "broker/schema_registry.h"
 #include "broker/shard/log_limiter.h"
-#include "io/http/server.h"
+#include "common/io/http/server.h"
 
 namespace broker::schemas {
 

@@ -6,8 +6,8 @@
 
 #include "broker/registry/replayer.h"
 #include "broker/registry/writer.h"
-#include "io/fake_shards.h"
-#include "kafka/records/batch.h"
+#include "common/io/fake_shards.h"
+#include "common/kafka/records/batch.h"
 
 namespace broker::schemas {
 

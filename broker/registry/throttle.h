@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/time.h"
 #include "broker/shard/client_usage.h"
-#include "security/rights/quotas.h"
+#include "common/base/time.h"
+#include "common/security/rights/quotas.h"
 
 namespace broker::schemas {
 

@@ -6,10 +6,10 @@
 #include "broker/requests/internal_topics.h"
 #include "broker/rpc/broker_fetch.h"
 #include "broker/rpc/broker_produce.h"
+#include "common/kafka/records/batch.h"
+#include "common/metadata/features.h"
+#include "common/metadata/link.h"
 #include "controller/decisions/security.h"
-#include "kafka/records/batch.h"
-#include "metadata/features.h"
-#include "metadata/link.h"
 
 namespace broker::schemas {
 

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "broker/shard/fair_worker.h"
-#include "registry/core/schema_cache.h"
+#include "services/registry/core/schema_cache.h"
 
 namespace broker::schemas {
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "base/contains.h"
-#include "kafka/records/builder.h"
+#include "common/base/contains.h"
+#include "common/kafka/records/builder.h"
 
 namespace broker::schemas {
 

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "base/fair_queue.h"
 #include "broker/registry/log.h"
 #include "broker/registry/replayer.h"
-#include "registry/api/api.h"
+#include "common/base/fair_queue.h"
+#include "services/registry/api/api.h"
 
 namespace broker::schemas {
 

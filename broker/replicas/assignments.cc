@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "base/contains.h"
-#include "config/link_options.h"
-#include "metadata/features.h"
-#include "metadata/link.h"
-#include "metadata/tier.h"
+#include "common/base/contains.h"
+#include "common/config/link_options.h"
+#include "common/metadata/features.h"
+#include "common/metadata/link.h"
+#include "common/metadata/tier.h"
 
 namespace broker {
 

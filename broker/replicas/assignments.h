@@ -1,8 +1,8 @@
 #pragma once
-#include "base/ids.h"
-#include "config/view.h"
-#include "metadata/delta.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/config/view.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/image.h"
 #include "replication/replica/types.h"
 
 namespace broker {

@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "metadata/link.h"
-#include "metadata/link_records.h"
-#include "metadata/records.h"
+#include "common/metadata/link.h"
+#include "common/metadata/link_records.h"
+#include "common/metadata/records.h"
 
 namespace broker {
 namespace {

@@ -5,10 +5,10 @@
 #include <set>
 #include <vector>
 
-#include "base/function.h"
-#include "base/ids.h"
-#include "io/shard.h"
-#include "metadata/image.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
+#include "common/metadata/image.h"
 
 namespace broker {
 

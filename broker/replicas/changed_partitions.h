@@ -1,9 +1,9 @@
 #pragma once
 #include <vector>
 
-#include "base/ids.h"
-#include "metadata/delta.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/image.h"
 
 namespace broker {
 

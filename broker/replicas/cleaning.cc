@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "metadata/features.h"
+#include "common/metadata/features.h"
 
 namespace broker {
 

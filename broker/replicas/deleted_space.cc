@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <iterator>
 
-#include "metadata/deleted_topic.h"
+#include "common/metadata/deleted_topic.h"
 
 namespace broker {
 

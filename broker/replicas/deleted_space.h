@@ -3,8 +3,8 @@
 #include <optional>
 #include <vector>
 
-#include "base/time.h"
-#include "metadata/image.h"
+#include "common/base/time.h"
+#include "common/metadata/image.h"
 #include "replication/partitions.h"
 
 namespace broker {
@@ -22,7 +22,8 @@ DiskSpaces disk_spaces(const replication::Partitions&);
 /// Chooses the deleted topics to erase while one disk is short of space. Pure.
 class SpaceShortage {
   public:
-    /// The space of an erased topic is freed in steps, which take up to 30 s (io/removed_files.h).
+    /// The space of an erased topic is freed in steps, which take up to 30 s
+    /// (common/io/removed_files.h).
     static constexpr base::InstantMs freeing_ms = 40'000;
 
     struct Stored {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
 

@@ -1,9 +1,9 @@
 #pragma once
 #include <map>
 
-#include "base/ids.h"
 #include "broker/membership/controller_link.h"
 #include "broker/replicas/log_reporter.h"
+#include "common/base/ids.h"
 #include "replication/exchange.h"
 
 namespace replication {

@@ -4,11 +4,11 @@
 #include <chrono>
 #include <utility>
 
-#include "config/balancer_options.h"
-#include "config/broker_options.h"
-#include "config/view.h"
-#include "metadata/broker_flags.h"
-#include "metadata/features.h"
+#include "common/config/balancer_options.h"
+#include "common/config/broker_options.h"
+#include "common/config/view.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/features.h"
 
 namespace broker {
 

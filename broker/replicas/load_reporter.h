@@ -7,8 +7,8 @@
 #include "broker/replicas/deleted_space.h"
 #include "broker/replicas/traffic_rates.h"
 #include "broker/settings.h"
-#include "io/disk.h"
-#include "io/shard.h"
+#include "common/io/disk.h"
+#include "common/io/shard.h"
 #include "replication/partitions.h"
 
 namespace broker {

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <utility>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "replication/report_wire.h"
 #include "spdlog/spdlog.h"
 

@@ -2,8 +2,8 @@
 #include <map>
 #include <memory>
 
-#include "base/ids.h"
 #include "broker/membership/controller_link.h"
+#include "common/base/ids.h"
 #include "replication/replica/replica.h"
 
 namespace broker {

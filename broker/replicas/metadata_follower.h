@@ -8,13 +8,13 @@
 #include <vector>
 
 #include "absl/container/flat_hash_set.h"
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/replicas/awaited_elections.h"
 #include "broker/settings.h"
-#include "io/shard.h"
-#include "metadata/delta.h"
-#include "metadata/image.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/image.h"
 
 namespace replication {
 class Partitions;

@@ -4,16 +4,16 @@
 
 #include "broker/replicas/testing.h"
 #include "broker/shard/local.h"
-#include "groups/coordinators.h"
-#include "io/fake_shards.h"
-#include "io/memory_disk.h"
-#include "kafka/records/builder.h"
-#include "metadata/internal_topics.h"
-#include "metadata/records.h"
+#include "common/io/fake_shards.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/builder.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/records.h"
 #include "replication/partitions.h"
-#include "share/state/coordinators.h"
+#include "services/groups/coordinators.h"
+#include "services/share/state/coordinators.h"
+#include "services/transactions/coordinators.h"
 #include "storage/store/memory_store.h"
-#include "transactions/coordinators.h"
 
 namespace broker {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "config/balancer_options.h"
-#include "config/view.h"
+#include "common/config/balancer_options.h"
+#include "common/config/view.h"
 
 namespace broker {
 

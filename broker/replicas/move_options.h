@@ -1,6 +1,6 @@
 #pragma once
 #include "broker/settings.h"
-#include "metadata/image.h"
+#include "common/metadata/image.h"
 #include "replication/move_options.h"
 
 namespace broker {

@@ -1,6 +1,6 @@
 #pragma once
-#include "config/view.h"
-#include "metadata/image.h"
+#include "common/config/view.h"
+#include "common/metadata/image.h"
 #include "replication/set_aside/options.h"
 
 namespace broker {

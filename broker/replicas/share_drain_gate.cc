@@ -6,8 +6,8 @@
 
 #include "broker/replicas/assignments.h"
 #include "broker/replicas/changed_partitions.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker {
 

@@ -4,12 +4,12 @@
 #include <deque>
 #include <memory>
 
-#include "base/function.h"
-#include "base/ids.h"
-#include "io/shard.h"
-#include "metadata/delta.h"
-#include "metadata/image.h"
-#include "share/leader/moves.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/image.h"
+#include "services/share/leader/moves.h"
 
 namespace broker {
 

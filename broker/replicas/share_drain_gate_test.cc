@@ -5,10 +5,10 @@
 #include <map>
 #include <vector>
 
-#include "io/fake_shards.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
-#include "metadata/records.h"
+#include "common/io/fake_shards.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/records.h"
 
 namespace broker {
 namespace {

@@ -3,9 +3,9 @@
 #include <optional>
 #include <string>
 
-#include "groups/topics.h"
-#include "share/state/environment.h"
-#include "transactions/environment.h"
+#include "services/groups/topics.h"
+#include "services/share/state/environment.h"
+#include "services/transactions/environment.h"
 
 /// Stubs for testing a broker in isolation.
 namespace broker {

@@ -8,8 +8,8 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "base/contains.h"
-#include "config/balancer_options.h"
+#include "common/base/contains.h"
+#include "common/config/balancer_options.h"
 
 namespace broker {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "metadata/records.h"
+#include "common/metadata/records.h"
 
 namespace broker {
 namespace {

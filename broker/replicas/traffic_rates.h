@@ -3,9 +3,9 @@
 #include <map>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/time.h"
-#include "kafka/messages/report_load.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/report_load.h"
 
 namespace broker {
 

@@ -10,11 +10,11 @@
 #include "broker/requests/transaction_gate.h"
 #include "broker/requests/transaction_links.h"
 #include "broker/shard/fair_worker.h"
-#include "io/shard.h"
-#include "io/turns.h"
-#include "kafka/records/batch.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
+#include "common/io/shard.h"
+#include "common/io/turns.h"
+#include "common/kafka/records/batch.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 #include "replication/partitions.h"
 
 namespace broker {

@@ -7,17 +7,17 @@
 #include <string_view>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/function.h"
 #include "broker/access/principal.h"
 #include "broker/requests/planned_moves.h"
 #include "broker/requests/refused_batches.h"
 #include "broker/requests/resolve.h"
 #include "broker/services.h"
-#include "kafka/errors.h"
-#include "kafka/records/batch_bytes.h"
-#include "kafka/records/validate.h"
-#include "metadata/internal_topics.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/records/batch_bytes.h"
+#include "common/kafka/records/validate.h"
+#include "common/metadata/internal_topics.h"
 #include "storage/log.h"
 
 namespace broker {

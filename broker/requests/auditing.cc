@@ -6,7 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "broker/audit/changes.h"
 #include "broker/audit/trail.h"
-#include "metadata/internal_topics.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker {
 

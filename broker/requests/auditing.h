@@ -3,7 +3,7 @@
 
 #include "broker/audit/event.h"
 #include "broker/requests/call.h"
-#include "kafka/rights.h"
+#include "common/kafka/rights.h"
 
 /// Adds events of requests and connections to the audit trail. All do nothing without a trail.
 namespace broker {

@@ -7,14 +7,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
 #include "broker/access/principal.h"
 #include "broker/requests/frames.h"
 #include "broker/requests/leader_view.h"
 #include "broker/requests/refused_batches.h"
 #include "broker/services.h"
-#include "io/shard.h"
-#include "kafka/header.h"
+#include "common/base/check.h"
+#include "common/io/shard.h"
+#include "common/kafka/header.h"
 #include "storage/log.h"
 
 namespace broker {

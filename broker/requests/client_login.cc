@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "broker/requests/auditing.h"
-#include "metadata/delegation_token.h"
-#include "metadata/scram_user.h"
-#include "security/identity/plain.h"
-#include "security/identity/scram_text.h"
+#include "common/metadata/delegation_token.h"
+#include "common/metadata/scram_user.h"
+#include "common/security/identity/plain.h"
+#include "common/security/identity/scram_text.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

@@ -3,14 +3,14 @@
 #include <string>
 #include <string_view>
 
-#include "base/function.h"
 #include "broker/access/passwords.h"
 #include "broker/access/principal.h"
 #include "broker/shard/local.h"
-#include "io/shard.h"
-#include "kafka/api.h"
-#include "kafka/errors.h"
-#include "security/identity/login.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
+#include "common/kafka/api.h"
+#include "common/kafka/errors.h"
+#include "common/security/identity/login.h"
 
 namespace broker {
 

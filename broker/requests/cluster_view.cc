@@ -1,7 +1,7 @@
 #include "broker/requests/cluster_view.h"
 
 #include "broker/membership/controller_link.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 #include "replication/partitions.h"
 
 namespace broker {

@@ -4,11 +4,11 @@
 #include <vector>
 
 #include "absl/random/random.h"
-#include "base/ids.h"
 #include "broker/requests/call.h"
-#include "kafka/errors.h"
-#include "metadata/image.h"
-#include "metadata/partition_state.h"
+#include "common/base/ids.h"
+#include "common/kafka/errors.h"
+#include "common/metadata/image.h"
+#include "common/metadata/partition_state.h"
 
 namespace broker {
 

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "metadata/delta.h"
-#include "metadata/records.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 
 namespace broker {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstring>
 
-#include "base/check.h"
-#include "base/endian.h"
+#include "common/base/check.h"
+#include "common/base/endian.h"
 
 namespace broker {
 

@@ -3,8 +3,8 @@
 #include <memory>
 #include <vector>
 
-#include "base/bytes.h"
-#include "io/memory_budget.h"
+#include "common/base/bytes.h"
+#include "common/io/memory_budget.h"
 
 namespace broker {
 

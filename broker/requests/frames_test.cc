@@ -5,7 +5,7 @@
 #include <random>
 #include <vector>
 
-#include "base/endian.h"
+#include "common/base/endian.h"
 
 namespace broker {
 namespace {

@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <string>
 
-#include "config/view.h"
-#include "kafka/messages/create_topics.h"
-#include "metadata/image.h"
-#include "metadata/internal_topics.h"
+#include "common/config/view.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/metadata/image.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker {
 

@@ -6,7 +6,7 @@
 
 #include "broker/replicas/metadata_follower.h"
 #include "broker/requests/cluster_view.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 #include "replication/partitions.h"
 
 namespace broker {

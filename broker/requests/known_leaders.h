@@ -1,9 +1,9 @@
 #pragma once
 #include <set>
 
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/requests/call.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
 
 namespace broker {
 

@@ -7,8 +7,8 @@
 #include <set>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
 
 namespace broker {
 

@@ -3,10 +3,10 @@
 #include <memory>
 #include <vector>
 
-#include "base/function.h"
 #include "broker/shard/local.h"
-#include "io/shard.h"
-#include "metadata/image.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
+#include "common/metadata/image.h"
 
 namespace broker {
 

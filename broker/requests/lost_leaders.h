@@ -4,11 +4,11 @@
 #include <memory>
 #include <vector>
 
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/requests/leader_view.h"
-#include "io/shard.h"
-#include "metadata/image.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
+#include "common/metadata/image.h"
 
 namespace broker {
 

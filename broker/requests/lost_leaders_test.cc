@@ -2,9 +2,9 @@
 
 #include <gmock/gmock.h>
 
-#include "io/fake_shards.h"
-#include "metadata/delta.h"
-#include "metadata/records.h"
+#include "common/io/fake_shards.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 
 namespace broker {
 namespace {

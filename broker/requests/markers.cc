@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "broker/requests/transaction_gate.h"
-#include "groups/coordinators.h"
-#include "metadata/internal_topics.h"
+#include "common/metadata/internal_topics.h"
 #include "replication/partitions.h"
+#include "services/groups/coordinators.h"
 
 namespace broker {
 

@@ -7,14 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/peers/transaction_calls.h"
 #include "broker/requests/leader_watch.h"
 #include "broker/shard/local.h"
-#include "io/shard.h"
-#include "kafka/errors.h"
-#include "transactions/effects.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
+#include "common/kafka/errors.h"
+#include "services/transactions/effects.h"
 
 namespace groups {
 class Coordinators;

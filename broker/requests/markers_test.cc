@@ -4,14 +4,14 @@
 
 #include "broker/requests/transaction_gate.h"
 #include "broker/settings.h"
-#include "groups/coordinators.h"
-#include "io/fake_shards.h"
-#include "io/memory_disk.h"
-#include "kafka/records/builder.h"
-#include "metadata/delta.h"
-#include "metadata/records.h"
+#include "common/io/fake_shards.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/builder.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 #include "replication/partitions.h"
 #include "replication/testing.h"
+#include "services/groups/coordinators.h"
 #include "storage/store/memory_store.h"
 
 namespace broker {

@@ -1,10 +1,10 @@
 #include "broker/requests/planned_moves.h"
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
 #include "broker/replicas/assignments.h"
 #include "broker/replicas/changed_partitions.h"
-#include "metadata/features.h"
+#include "common/base/bytes.h"
+#include "common/base/crc32c.h"
+#include "common/metadata/features.h"
 
 namespace broker {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

@@ -4,14 +4,14 @@
 #include <memory>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/requests/append.h"
 #include "broker/requests/call.h"
 #include "broker/requests/leader_watch.h"
 #include "broker/requests/planned_moves.h"
-#include "metadata/delta.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/metadata/delta.h"
 
 namespace broker {
 

@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/ids.h"
 #include "broker/requests/refused_batches.h"
+#include "common/base/ids.h"
 
 namespace broker {
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace broker {
 

@@ -3,10 +3,10 @@
 #include <memory>
 #include <optional>
 
-#include "base/function.h"
 #include "broker/requests/call.h"
-#include "io/shard.h"
-#include "security/rights/quotas.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
+#include "common/security/rights/quotas.h"
 
 /// Quotas for calls that have no connection to mute: those over gRPC, and the console's.
 namespace broker {

@@ -4,7 +4,7 @@
 #include <limits>
 
 #include "broker/shard/client_usage.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

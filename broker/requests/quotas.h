@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "broker/requests/call.h"
-#include "security/rights/quotas.h"
+#include "common/security/rights/quotas.h"
 
 namespace broker {
 

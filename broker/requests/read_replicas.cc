@@ -1,6 +1,6 @@
 #include "broker/requests/read_replicas.h"
 
-#include "base/contains.h"
+#include "common/base/contains.h"
 
 namespace broker {
 

@@ -2,8 +2,8 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/metadata/image.h"
 #include "replication/partition.h"
 
 /// KIP-392: the leader directs a consumer that reports its rack to a replica in that rack.

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/ids.h"
-#include "base/time.h"
-#include "kafka/errors.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/kafka/errors.h"
 
 namespace broker {
 

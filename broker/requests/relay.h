@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/peers/relayed_client.h"
 #include "broker/requests/call.h"
 #include "broker/requests/produce_routing.h"
 #include "broker/services.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
 
 namespace broker {
 

@@ -1,7 +1,7 @@
 #include "broker/requests/resolve.h"
 
 #include "broker/replicas/assignments.h"
-#include "coordination/partition_of.h"
+#include "services/coordination/partition_of.h"
 
 namespace broker {
 

@@ -3,10 +3,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
 #include "broker/requests/call.h"
-#include "kafka/errors.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/kafka/errors.h"
+#include "common/metadata/image.h"
 
 namespace broker {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "metadata/delta.h"
-#include "metadata/records.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 
 namespace broker {
 namespace {

@@ -1,8 +1,8 @@
 #include "broker/requests/rights.h"
 
 #include "broker/requests/auditing.h"
+#include "common/io/shard.h"
 #include "controller/service/denial.h"
-#include "io/shard.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

@@ -4,8 +4,8 @@
 #include <string_view>
 
 #include "broker/requests/call.h"
+#include "common/kafka/rights.h"
 #include "controller/decisions/requester.h"
-#include "kafka/rights.h"
 
 /// Authorizes the client of a call. Without an authorizer every request is allowed.
 namespace broker {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "base/check.h"
-#include "base/utf8.h"
+#include "common/base/check.h"
+#include "common/base/utf8.h"
 #include "fmt/format.h"
-#include "registry/core/subject.h"
+#include "services/registry/core/subject.h"
 
 namespace broker {
 

@@ -9,13 +9,13 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
-#include "base/time_limit.h"
 #include "broker/shard/topic_rules.h"
-#include "kafka/records/records.h"
-#include "kafka/records/validate.h"
-#include "registry/core/schema_cache.h"
-#include "registry/core/state.h"
-#include "registry/formats/frame.h"
+#include "common/base/time_limit.h"
+#include "common/kafka/records/records.h"
+#include "common/kafka/records/validate.h"
+#include "services/registry/core/schema_cache.h"
+#include "services/registry/core/state.h"
+#include "services/registry/formats/frame.h"
 
 namespace broker {
 

@@ -2,10 +2,10 @@
 
 #include <utility>
 
-#include "base/check.h"
 #include "broker/schema_registry.h"
 #include "broker/shard/fair_worker.h"
-#include "io/run_on.h"
+#include "common/base/check.h"
+#include "common/io/run_on.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {

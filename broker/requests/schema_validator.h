@@ -9,12 +9,12 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/requests/schema_check.h"
 #include "broker/shard/log_limiter.h"
-#include "io/process.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/io/process.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

@@ -7,9 +7,9 @@
 
 #include "broker/metrics/registry_figures.h"
 #include "broker/schema_registry.h"
+#include "common/io/run_on.h"
+#include "common/kafka/records/builder.h"
 #include "fmt/format.h"
-#include "io/run_on.h"
-#include "kafka/records/builder.h"
 
 namespace broker {
 namespace {

@@ -3,7 +3,7 @@
 #include <limits>
 #include <utility>
 
-#include "base/backoff.h"
+#include "common/base/backoff.h"
 
 namespace broker {
 

@@ -6,15 +6,15 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
 #include "broker/peers/share_state_calls.h"
-#include "io/shard.h"
-#include "share/state/requests.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
+#include "services/share/state/requests.h"
 
 namespace broker {
 
 /// The calls of one shard to share coordinators: batches them by broker, retries them, and times
-/// them out, as share/state_client.h describes. Used only on that shard.
+/// them out, as services/share/state_client.h describes. Used only on that shard.
 class ShareStateCaller {
   public:
     using Reply = base::Function<void(share::state::Response)>;

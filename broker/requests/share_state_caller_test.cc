@@ -6,7 +6,7 @@
 #include <deque>
 #include <map>
 
-#include "io/fake_shards.h"
+#include "common/io/fake_shards.h"
 
 namespace broker {
 namespace {

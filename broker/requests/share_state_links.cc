@@ -10,7 +10,7 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/share_state_caller.h"
 #include "broker/settings.h"
-#include "metadata/features.h"
+#include "common/metadata/features.h"
 
 namespace broker {
 

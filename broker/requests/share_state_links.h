@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "broker/shard/local.h"
-#include "share/state/coordinators.h"
-#include "share/state_client.h"
+#include "services/share/state/coordinators.h"
+#include "services/share/state_client.h"
 
 namespace broker {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/backoff.h"
+#include "common/base/backoff.h"
 #include "replication/partitions.h"
 
 namespace broker {

@@ -7,13 +7,13 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/time.h"
-#include "io/shard.h"
-#include "kafka/errors.h"
-#include "kafka/records/markers.h"
-#include "transactions/records.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/records/markers.h"
+#include "services/transactions/records.h"
 
 namespace broker {
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <tuple>
 
-#include "io/fake_shards.h"
+#include "common/io/fake_shards.h"
 
 namespace broker {
 namespace {

@@ -4,10 +4,10 @@
 
 #include "broker/requests/resolve.h"
 #include "broker/settings.h"
-#include "config/view.h"
-#include "metadata/internal_topics.h"
+#include "common/config/view.h"
+#include "common/metadata/internal_topics.h"
 #include "replication/partitions.h"
-#include "transactions/coordinators.h"
+#include "services/transactions/coordinators.h"
 
 namespace broker {
 

@@ -3,16 +3,16 @@
 #include <memory>
 #include <vector>
 
-#include "base/function.h"
 #include "broker/peers/transaction_calls.h"
 #include "broker/requests/leader_watch.h"
 #include "broker/requests/markers.h"
 #include "broker/requests/transaction_gate.h"
 #include "broker/shard/local.h"
-#include "io/shard.h"
-#include "kafka/errors.h"
-#include "metadata/image.h"
-#include "transactions/effects.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
+#include "common/kafka/errors.h"
+#include "common/metadata/image.h"
+#include "services/transactions/effects.h"
 
 namespace groups {
 class Coordinators;

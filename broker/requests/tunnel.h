@@ -5,13 +5,13 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/time.h"
 #include "broker/requests/call.h"
 #include "broker/requests/frames.h"
-#include "io/shard.h"
-#include "io/socket.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
+#include "common/io/socket.h"
 
 namespace broker {
 

@@ -6,8 +6,8 @@
 #include <cstring>
 #include <optional>
 
-#include "base/endian.h"
-#include "io/fake_shards.h"
+#include "common/base/endian.h"
+#include "common/io/fake_shards.h"
 
 namespace broker {
 namespace {

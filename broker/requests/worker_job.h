@@ -1,8 +1,8 @@
 #pragma once
 #include <cstddef>
 
-#include "base/function.h"
 #include "broker/requests/call.h"
+#include "common/base/function.h"
 
 namespace broker {
 

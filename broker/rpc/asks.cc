@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <limits>
 
-#include "base/endian.h"
-#include "base/protobuf.h"
-#include "base/utf8.h"
 #include "broker/peers/proto_messages.h"
-#include "kafka/records/batch.h"
-#include "kafka/records/partitioner.h"
+#include "common/base/endian.h"
+#include "common/base/protobuf.h"
+#include "common/base/utf8.h"
+#include "common/kafka/records/batch.h"
+#include "common/kafka/records/partitioner.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

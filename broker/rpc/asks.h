@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/protobuf.h"
-#include "base/status.h"
 #include "broker/requests/resolve.h"
-#include "kafka/records/builder.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/protobuf.h"
+#include "common/base/status.h"
+#include "common/kafka/records/builder.h"
 
 /// The requests of proto/broker.proto, read from bytes that anybody may have sent. Pure.
 /// Everything here fails with kInvalidArgument.

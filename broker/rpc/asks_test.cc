@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "base/protobuf.h"
-#include "kafka/records/partitioner.h"
-#include "kafka/records/records.h"
+#include "common/base/protobuf.h"
+#include "common/kafka/records/partitioner.h"
+#include "common/kafka/records/records.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

@@ -6,9 +6,9 @@
 #include "broker/audit/topic.h"
 #include "broker/handlers/controlled.h"
 #include "broker/rpc/broker_produce.h"
-#include "io/run_on.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
+#include "common/io/run_on.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::rpc {

@@ -6,7 +6,7 @@
 
 #include "broker/audit/trail.h"
 #include "broker/requests/call.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace broker::rpc {
 

@@ -1,9 +1,9 @@
 #pragma once
 #include <memory>
 
-#include "base/bytes.h"
 #include "broker/rpc/asks.h"
 #include "broker/rpc/operation.h"
+#include "common/base/bytes.h"
 
 namespace broker::rpc {
 

@@ -10,7 +10,7 @@
 #include "broker/rpc/message.h"
 #include "broker/rpc/produce.h"
 #include "broker/rpc/replies.h"
-#include "io/transport/convert.h"
+#include "common/io/transport/convert.h"
 
 namespace broker::rpc {
 

@@ -1,12 +1,12 @@
 #pragma once
 #include <chrono>
 
-#include "base/bytes.h"
-#include "base/function.h"
 #include "broker/requests/produce_forwarding.h"
 #include "broker/services.h"
-#include "kafka/errors.h"
-#include "metadata/image.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/kafka/errors.h"
+#include "common/metadata/image.h"
 
 namespace broker::rpc {
 

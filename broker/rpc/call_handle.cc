@@ -6,7 +6,7 @@
 #include <grpcpp/support/server_callback.h>
 
 #include "broker/rpc/reactors.h"
-#include "io/transport/convert.h"
+#include "common/io/transport/convert.h"
 
 namespace broker::rpc {
 

@@ -1,5 +1,5 @@
 #pragma once
-#include "base/status.h"
+#include "common/base/status.h"
 
 struct grpc_call;
 namespace grpc {

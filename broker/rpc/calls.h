@@ -3,11 +3,11 @@
 #include <set>
 #include <utility>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/rpc/gate.h"
 #include "broker/rpc/operation.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
 
 namespace broker::rpc {
 

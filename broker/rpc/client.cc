@@ -4,9 +4,9 @@
 
 #include "absl/hash/hash.h"
 #include "absl/strings/str_replace.h"
-#include "io/host.h"
-#include "io/tcp_stream.h"
-#include "io/transport/security.h"
+#include "common/io/host.h"
+#include "common/io/tcp_stream.h"
+#include "common/io/transport/security.h"
 
 namespace broker::rpc {
 

@@ -3,10 +3,10 @@
 #include <optional>
 #include <string>
 
-#include "base/function.h"
 #include "broker/rpc/group_member.h"
 #include "broker/rpc/heartbeat_loop.h"
-#include "kafka/messages/consumer_group_heartbeat.h"
+#include "common/base/function.h"
+#include "common/kafka/messages/consumer_group_heartbeat.h"
 
 namespace broker::rpc {
 

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "broker/rpc/member_fixture.h"
-#include "kafka/grpc_member.h"
-#include "kafka/messages/leave_group.h"
+#include "common/kafka/grpc_member.h"
+#include "common/kafka/messages/leave_group.h"
 
 namespace broker::rpc {
 namespace {

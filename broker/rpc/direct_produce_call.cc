@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "broker/rpc/produce_stream.h"
-#include "io/transport/connection.h"
-#include "io/transport/direct/call.h"
-#include "io/transport/server.h"
+#include "common/io/transport/connection.h"
+#include "common/io/transport/direct/call.h"
+#include "common/io/transport/server.h"
 #include "replication/streams/buffers.h"
 
 namespace broker::rpc {

@@ -9,7 +9,7 @@
 #include "broker/rpc/broker_fetch.h"
 #include "broker/rpc/fetch.h"
 #include "broker/rpc/message.h"
-#include "kafka/errors.h"
+#include "common/kafka/errors.h"
 
 namespace broker::rpc {
 

@@ -6,7 +6,6 @@
 #include <optional>
 #include <utility>
 
-#include "base/protobuf.h"
 #include "broker/handlers/handlers.h"
 #include "broker/peers/forwarder.h"
 #include "broker/replicas/assignments.h"
@@ -14,7 +13,8 @@
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
 #include "broker/rpc/message.h"
-#include "metadata/internal_topics.h"
+#include "common/base/protobuf.h"
+#include "common/metadata/internal_topics.h"
 #include "proto/broker.pb.h"
 #include "replication/partitions.h"
 

@@ -8,8 +8,8 @@
 #include "broker/rpc/operation.h"
 #include "broker/rpc/replies.h"
 #include "broker/rpc/reply_memory.h"
-#include "io/shard.h"
-#include "kafka/messages/fetch.h"
+#include "common/io/shard.h"
+#include "common/kafka/messages/fetch.h"
 
 namespace broker::rpc {
 

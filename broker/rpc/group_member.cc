@@ -5,10 +5,10 @@
 
 #include "broker/peers/proto_messages.h"
 #include "broker/rpc/kafka_translation.h"
-#include "kafka/consumer_assignment.h"
-#include "kafka/consumer_protocol.h"
-#include "kafka/grpc_member.h"
-#include "kafka/messages/leave_group.h"
+#include "common/kafka/consumer_assignment.h"
+#include "common/kafka/consumer_protocol.h"
+#include "common/kafka/grpc_member.h"
+#include "common/kafka/messages/leave_group.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

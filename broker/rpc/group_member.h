@@ -7,15 +7,15 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
 #include "broker/rpc/member_broker.h"
-#include "io/shard.h"
-#include "kafka/errors.h"
-#include "kafka/messages/heartbeat.h"
-#include "kafka/messages/join_group.h"
-#include "kafka/messages/sync_group.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/messages/heartbeat.h"
+#include "common/kafka/messages/join_group.h"
+#include "common/kafka/messages/sync_group.h"
 
 namespace broker::rpc {
 

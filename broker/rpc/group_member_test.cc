@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "broker/rpc/member_fixture.h"
-#include "kafka/consumer_protocol.h"
-#include "kafka/messages/leave_group.h"
+#include "common/kafka/consumer_protocol.h"
+#include "common/kafka/messages/leave_group.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

@@ -8,7 +8,7 @@
 #include "broker/rpc/group_member.h"
 #include "broker/rpc/reply_memory.h"
 #include "broker/rpc/server_call.h"
-#include "metadata/features.h"
+#include "common/metadata/features.h"
 
 namespace broker::rpc {
 

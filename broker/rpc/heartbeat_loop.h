@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
-#include "base/backoff.h"
-#include "base/function.h"
 #include "broker/rpc/kafka_translation.h"
 #include "broker/rpc/member_broker.h"
+#include "common/base/backoff.h"
+#include "common/base/function.h"
 
 namespace broker::rpc {
 

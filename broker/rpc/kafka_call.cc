@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "io/host.h"
+#include "common/io/host.h"
 
 namespace broker::rpc {
 

@@ -4,11 +4,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "kafka/errors.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/kafka/errors.h"
 
 namespace kafka {
 struct LeaveGroupRequest;

@@ -2,17 +2,17 @@
 
 #include <gtest/gtest.h>
 
-#include "kafka/header.h"
-#include "kafka/messages/create_topics.h"
-#include "kafka/messages/delete_topics.h"
-#include "kafka/messages/end_txn.h"
-#include "kafka/messages/find_coordinator.h"
-#include "kafka/messages/init_producer_id.h"
-#include "kafka/messages/leave_group.h"
-#include "kafka/messages/list_offsets.h"
-#include "kafka/messages/metadata.h"
-#include "kafka/messages/offset_commit.h"
-#include "kafka/messages/txn_offset_commit.h"
+#include "common/kafka/header.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/messages/delete_topics.h"
+#include "common/kafka/messages/end_txn.h"
+#include "common/kafka/messages/find_coordinator.h"
+#include "common/kafka/messages/init_producer_id.h"
+#include "common/kafka/messages/leave_group.h"
+#include "common/kafka/messages/list_offsets.h"
+#include "common/kafka/messages/metadata.h"
+#include "common/kafka/messages/offset_commit.h"
+#include "common/kafka/messages/txn_offset_commit.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

@@ -5,8 +5,8 @@
 #include "absl/random/random.h"
 #include "broker/requests/rights.h"
 #include "broker/rpc/kafka_call.h"
+#include "common/kafka/grpc_member.h"
 #include "controller/decisions/names.h"
-#include "kafka/grpc_member.h"
 
 namespace broker::rpc {
 

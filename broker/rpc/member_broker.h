@@ -7,14 +7,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
 #include "broker/network/kafka_client.h"
 #include "broker/rpc/calls.h"
-#include "io/shard.h"
-#include "kafka/errors.h"
-#include "kafka/header.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/header.h"
+#include "common/metadata/image.h"
 
 /// Shared by all kinds of group members that act for a gRPC client.
 namespace broker::rpc {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "broker/rpc/member_broker.h"
-#include "io/fake_shards.h"
-#include "kafka/messages/find_coordinator.h"
+#include "common/io/fake_shards.h"
+#include "common/kafka/messages/find_coordinator.h"
 
 namespace broker::rpc {
 

@@ -8,10 +8,10 @@
 #include <span>
 #include <utility>
 
-#include "base/pieces.h"
-#include "base/protobuf.h"
 #include "broker/rpc/asks.h"
-#include "kafka/records/batch.h"
+#include "common/base/pieces.h"
+#include "common/base/protobuf.h"
+#include "common/kafka/records/batch.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

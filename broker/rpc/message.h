@@ -3,11 +3,11 @@
 #include <memory>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/shard/memory.h"
-#include "config/differences.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/config/differences.h"
 #include "replication/streams/buffers.h"
 
 namespace grpc {

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "broker/rpc/asks.h"
-#include "io/fake_shards.h"
-#include "kafka/records/samples.h"
+#include "common/io/fake_shards.h"
+#include "common/kafka/records/samples.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

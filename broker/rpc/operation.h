@@ -1,15 +1,15 @@
 #pragma once
 #include <memory>
 
-#include "base/backoff.h"
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
 #include "broker/requests/call.h"
 #include "broker/rpc/client.h"
 #include "broker/rpc/produce_queues.h"
 #include "broker/services.h"
-#include "kafka/rights.h"
+#include "common/base/backoff.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/kafka/rights.h"
 
 namespace grpc {
 class ByteBuffer;

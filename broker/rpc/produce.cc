@@ -13,12 +13,12 @@
 #include "broker/requests/rights.h"
 #include "broker/requests/worker_job.h"
 #include "broker/rpc/replies.h"
+#include "common/io/transport/connection.h"
+#include "common/io/transport/convert.h"
+#include "common/io/transport/security.h"
+#include "common/kafka/records/batch.h"
+#include "common/metadata/internal_topics.h"
 #include "controller/decisions/names.h"
-#include "io/transport/connection.h"
-#include "io/transport/convert.h"
-#include "io/transport/security.h"
-#include "kafka/records/batch.h"
-#include "metadata/internal_topics.h"
 
 namespace broker::rpc {
 

@@ -3,13 +3,13 @@
 #include <optional>
 #include <span>
 
-#include "base/function.h"
 #include "broker/requests/append.h"
 #include "broker/requests/quota_wait.h"
 #include "broker/rpc/asks.h"
 #include "broker/rpc/message.h"
 #include "broker/rpc/operation.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
 
 namespace broker::rpc {
 

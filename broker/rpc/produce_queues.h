@@ -4,9 +4,9 @@
 #include <map>
 #include <utility>
 
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/requests/produce_window.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
 
 namespace broker::rpc {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/protobuf.h"
-#include "io/transport/convert.h"
+#include "common/base/protobuf.h"
+#include "common/io/transport/convert.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

@@ -1,10 +1,10 @@
 #pragma once
 #include <memory>
 
-#include "base/function.h"
 #include "broker/peers/relayed_client.h"
 #include "broker/rpc/reactors.h"
-#include "io/socket.h"
+#include "common/base/function.h"
+#include "common/io/socket.h"
 
 namespace broker::rpc {
 

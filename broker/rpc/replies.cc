@@ -4,14 +4,14 @@
 #include <span>
 #include <utility>
 
-#include "base/protobuf.h"
-#include "base/utf8.h"
 #include "broker/peers/proto_messages.h"
-#include "io/disk.h"
-#include "kafka/records/aborted_batches.h"
-#include "kafka/records/batch.h"
-#include "kafka/records/compression.h"
-#include "kafka/records/records.h"
+#include "common/base/protobuf.h"
+#include "common/base/utf8.h"
+#include "common/io/disk.h"
+#include "common/kafka/records/aborted_batches.h"
+#include "common/kafka/records/batch.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/records.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

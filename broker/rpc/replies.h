@@ -2,13 +2,13 @@
 #include <optional>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
 #include "broker/requests/append.h"
 #include "broker/rpc/asks.h"
-#include "kafka/errors.h"
-#include "kafka/messages/fetch.h"
-#include "kafka/records/records.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/messages/fetch.h"
+#include "common/kafka/records/records.h"
 
 /// The replies of proto/broker.proto. Pure but for reading the files of what is fetched.
 namespace broker::rpc {

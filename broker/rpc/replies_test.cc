@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 
 #include "broker/rpc/reply_memory.h"
-#include "io/fake_shards.h"
-#include "io/memory_disk.h"
-#include "kafka/records/builder.h"
-#include "kafka/records/markers.h"
+#include "common/io/fake_shards.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/builder.h"
+#include "common/kafka/records/markers.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

@@ -2,12 +2,12 @@
 #include <memory>
 #include <utility>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "broker/rpc/call_handle.h"
 #include "broker/services.h"
 #include "broker/shard/client_delay.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
 
 namespace broker::rpc {
 

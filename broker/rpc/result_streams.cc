@@ -11,7 +11,7 @@
 #include "broker/requests/share_state_links.h"
 #include "broker/requests/transaction_links.h"
 #include "broker/rpc/server_call.h"
-#include "io/transport/convert.h"
+#include "common/io/transport/convert.h"
 
 namespace broker::rpc {
 

@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/text_slice.h"
 #include "broker/peers/proto_messages.h"
 #include "broker/peers/transaction_calls.h"
 #include "broker/peers/transaction_stream.h"
 #include "broker/requests/transaction_links.h"
+#include "common/base/text_slice.h"
 #include "proto/transaction_stream.pb.h"
 
 namespace broker::rpc {

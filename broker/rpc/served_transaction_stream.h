@@ -1,6 +1,6 @@
 #pragma once
 #include "broker/rpc/calls.h"
-#include "io/transport/direct/service.h"
+#include "common/io/transport/direct/service.h"
 
 namespace broker::rpc {
 

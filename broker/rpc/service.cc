@@ -15,8 +15,8 @@
 #include "broker/rpc/reactors.h"
 #include "broker/rpc/relayed.h"
 #include "broker/rpc/served_transaction_stream.h"
-#include "io/run_on.h"
-#include "io/transport/convert.h"
+#include "common/io/run_on.h"
+#include "common/io/transport/convert.h"
 #include "proto/broker.grpc.pb.h"
 
 namespace broker::rpc {

@@ -7,8 +7,8 @@
 
 #include "broker/handlers/controlled.h"
 #include "broker/rpc/broker_produce.h"
-#include "kafka/printable.h"
-#include "metadata/features.h"
+#include "common/kafka/printable.h"
+#include "common/metadata/features.h"
 
 namespace broker::rpc {
 

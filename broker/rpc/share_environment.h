@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "broker/services.h"
-#include "kafka/messages/blocked_queue.h"
-#include "metadata/group_settings.h"
-#include "share/leader/dead_letters.h"
-#include "share/leader/environment.h"
+#include "common/kafka/messages/blocked_queue.h"
+#include "common/metadata/group_settings.h"
+#include "services/share/leader/dead_letters.h"
+#include "services/share/leader/environment.h"
 
 namespace broker::rpc {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "broker/rpc/heartbeat_loop.h"
-#include "kafka/messages/share_group_heartbeat.h"
+#include "common/kafka/messages/share_group_heartbeat.h"
 
 namespace broker::rpc {
 

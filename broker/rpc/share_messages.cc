@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/protobuf.h"
 #include "broker/peers/proto_messages.h"
 #include "broker/rpc/member_broker.h"
-#include "kafka/records/batch.h"
-#include "kafka/records/compression.h"
-#include "kafka/records/records.h"
+#include "common/base/protobuf.h"
+#include "common/kafka/records/batch.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/records.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

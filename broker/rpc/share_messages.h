@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
 #include "broker/rpc/replies.h"
-#include "kafka/errors.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/kafka/errors.h"
 
 /// The messages of the ShareConsume call. Pure.
 namespace broker::rpc {

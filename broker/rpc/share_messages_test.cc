@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "broker/peers/proto_messages.h"
-#include "kafka/records/builder.h"
-#include "kafka/records/markers.h"
+#include "common/kafka/records/builder.h"
+#include "common/kafka/records/markers.h"
 #include "proto/broker.pb.h"
 
 namespace broker::rpc {

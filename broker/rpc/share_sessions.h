@@ -7,14 +7,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/function.h"
-#include "base/ids.h"
 #include "broker/rpc/member_broker.h"
 #include "broker/rpc/share_member.h"
 #include "broker/rpc/share_messages.h"
-#include "kafka/errors.h"
-#include "kafka/messages/share_acknowledge.h"
-#include "kafka/messages/share_fetch.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/messages/share_acknowledge.h"
+#include "common/kafka/messages/share_fetch.h"
 
 namespace broker::rpc {
 

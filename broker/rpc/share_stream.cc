@@ -6,7 +6,7 @@
 #include "broker/rpc/reply_memory.h"
 #include "broker/rpc/server_call.h"
 #include "broker/rpc/share_sessions.h"
-#include "metadata/features.h"
+#include "common/metadata/features.h"
 
 namespace broker::rpc {
 

@@ -13,8 +13,8 @@
 #include "broker/rpc/produce.h"
 #include "broker/rpc/reply_memory.h"
 #include "broker/rpc/server_call.h"
-#include "io/transport/convert.h"
-#include "share/leader/leaders.h"
+#include "common/io/transport/convert.h"
+#include "services/share/leader/leaders.h"
 
 namespace broker::rpc {
 

@@ -2,7 +2,7 @@
 #include <chrono>
 #include <cstddef>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace broker {
 

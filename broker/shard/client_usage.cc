@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "security/identity/crypto.h"
+#include "common/security/identity/crypto.h"
 
 namespace broker {
 

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <tuple>
 
-#include "base/time.h"
-#include "security/rights/quotas.h"
-#include "security/rights/usage.h"
+#include "common/base/time.h"
+#include "common/security/rights/quotas.h"
+#include "common/security/rights/usage.h"
 
 namespace broker {
 

@@ -2,7 +2,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/function.h"
+#include "common/base/function.h"
 
 namespace broker {
 

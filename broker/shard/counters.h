@@ -5,13 +5,13 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/histogram.h"
-#include "base/ids.h"
 #include "broker/shard/produce_stages.h"
-#include "kafka/api.h"
-#include "kafka/errors.h"
-#include "metadata/image.h"
-#include "security/rights/quotas.h"
+#include "common/base/histogram.h"
+#include "common/base/ids.h"
+#include "common/kafka/api.h"
+#include "common/kafka/errors.h"
+#include "common/metadata/image.h"
+#include "common/security/rights/quotas.h"
 
 namespace broker::metrics {
 

@@ -6,8 +6,8 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/hash/hash.h"
-#include "kafka/rights.h"
-#include "security/rights/authorizer.h"
+#include "common/kafka/rights.h"
+#include "common/security/rights/authorizer.h"
 
 namespace broker {
 

@@ -1,8 +1,8 @@
 #pragma once
 #include <optional>
 
-#include "base/time.h"
-#include "metadata/image.h"
+#include "common/base/time.h"
+#include "common/metadata/image.h"
 
 namespace broker {
 

@@ -5,12 +5,12 @@
 #include <string>
 #include <string_view>
 
-#include "base/fair_queue.h"
-#include "base/function.h"
-#include "base/time_limit.h"
 #include "broker/access/principal.h"
-#include "io/process.h"
-#include "io/shard.h"
+#include "common/base/fair_queue.h"
+#include "common/base/function.h"
+#include "common/base/time_limit.h"
+#include "common/io/process.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

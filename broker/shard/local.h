@@ -5,7 +5,6 @@
 #include <string>
 
 #include "absl/random/random.h"
-#include "base/time.h"
 #include "broker/settings.h"
 #include "broker/shard/bucket_figures.h"
 #include "broker/shard/coalesced_request.h"
@@ -17,9 +16,10 @@
 #include "broker/shard/log_limiter.h"
 #include "broker/shard/topic_rules.h"
 #include "broker/shard/topic_waits.h"
-#include "io/shard.h"
-#include "metadata/image.h"
-#include "security/rights/authorizer.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
+#include "common/metadata/image.h"
+#include "common/security/rights/authorizer.h"
 
 namespace broker {
 

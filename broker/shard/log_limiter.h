@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace broker {
 

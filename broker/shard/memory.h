@@ -1,7 +1,7 @@
 #pragma once
 #include <cstddef>
 
-#include "io/memory_budget.h"
+#include "common/io/memory_budget.h"
 
 namespace broker {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/histogram.h"
+#include "common/base/histogram.h"
 
 namespace broker::metrics {
 

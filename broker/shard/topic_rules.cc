@@ -1,10 +1,10 @@
 #include "broker/shard/topic_rules.h"
 
-#include "base/contains.h"
-#include "config/bucket_options.h"
-#include "config/topic_options.h"
-#include "metadata/internal_topics.h"
-#include "metadata/tier.h"
+#include "common/base/contains.h"
+#include "common/config/bucket_options.h"
+#include "common/config/topic_options.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/tier.h"
 
 namespace broker {
 

@@ -4,10 +4,10 @@
 #include <string>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/ids.h"
-#include "config/view.h"
-#include "kafka/records/validate.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/config/view.h"
+#include "common/kafka/records/validate.h"
+#include "common/metadata/image.h"
 #include "replication/partitions.h"
 
 namespace broker {

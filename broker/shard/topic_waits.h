@@ -3,9 +3,9 @@
 #include <memory>
 #include <optional>
 
-#include "base/function.h"
-#include "base/time.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/base/time.h"
+#include "common/io/shard.h"
 
 namespace broker {
 

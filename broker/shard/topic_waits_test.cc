@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "io/fake_shards.h"
+#include "common/io/fake_shards.h"
 
 namespace broker {
 namespace {

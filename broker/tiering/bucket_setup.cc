@@ -4,12 +4,12 @@
 #include <future>
 #include <utility>
 
-#include "base/text_file.h"
-#include "config/bucket_options.h"
-#include "config/view.h"
-#include "io/object/folder_store.h"
-#include "io/object/s3_store.h"
-#include "io/priority.h"
+#include "common/base/text_file.h"
+#include "common/config/bucket_options.h"
+#include "common/config/view.h"
+#include "common/io/object/folder_store.h"
+#include "common/io/object/s3_store.h"
+#include "common/io/priority.h"
 
 namespace broker {
 

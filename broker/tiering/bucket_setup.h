@@ -2,9 +2,9 @@
 #include <memory>
 
 #include "broker/settings.h"
-#include "io/object/store.h"
-#include "io/shard.h"
-#include "tiering/key_ring.h"
+#include "common/io/object/store.h"
+#include "common/io/shard.h"
+#include "storage/tiering/key_ring.h"
 
 namespace broker {
 

@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/backoff.h"
 #include "broker/replicas/metadata_follower.h"
-#include "config/bucket_options.h"
-#include "io/run_on.h"
-#include "metadata/tier.h"
+#include "common/base/backoff.h"
+#include "common/config/bucket_options.h"
+#include "common/io/run_on.h"
+#include "common/metadata/tier.h"
 #include "spdlog/spdlog.h"
-#include "tiering/claim.h"
-#include "tiering/context.h"
-#include "tiering/names.h"
+#include "storage/tiering/claim.h"
+#include "storage/tiering/context.h"
+#include "storage/tiering/names.h"
 
 namespace broker {
 

@@ -8,7 +8,7 @@
 #include "broker/membership/controller_link.h"
 #include "broker/shard/local.h"
 #include "broker/tiering/bucket_setup.h"
-#include "io/memory_budget.h"
+#include "common/io/memory_budget.h"
 
 namespace tiering {
 struct Context;

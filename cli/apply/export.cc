@@ -6,7 +6,7 @@
 
 #include "cli/cluster/acls.h"
 #include "cli/schemas/changes.h"
-#include "registry/core/subject.h"
+#include "services/registry/core/subject.h"
 
 namespace cli::apply {
 namespace {

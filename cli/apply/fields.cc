@@ -9,8 +9,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
-#include "base/contains.h"
-#include "base/options.h"
+#include "common/base/contains.h"
+#include "common/base/options.h"
 
 namespace cli::apply {
 namespace {

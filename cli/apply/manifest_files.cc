@@ -1,9 +1,9 @@
 #include <filesystem>
 
 #include "absl/strings/ascii.h"
-#include "base/text_file.h"
 #include "cli/apply/manifest.h"
 #include "cli/terminal/password.h"
+#include "common/base/text_file.h"
 
 namespace cli::apply {
 namespace {

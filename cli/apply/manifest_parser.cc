@@ -8,8 +8,6 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "base/option_text.h"
-#include "base/text_file.h"
 #include "cli/apply/fields.h"
 #include "cli/apply/manifest.h"
 #include "cli/cluster/acls.h"
@@ -17,10 +15,12 @@
 #include "cli/schemas/schema_file.h"
 #include "cli/terminal/option_units.h"
 #include "cli/terminal/password.h"
-#include "config/option_rules.h"
-#include "config/topic_options.h"
+#include "common/base/option_text.h"
+#include "common/base/text_file.h"
+#include "common/config/option_rules.h"
+#include "common/config/topic_options.h"
+#include "common/metadata/internal_topics.h"
 #include "controller/decisions/names.h"
-#include "metadata/internal_topics.h"
 
 namespace cli::apply {
 namespace {

@@ -6,8 +6,8 @@
 #include "cli/cluster/alter_configs.h"
 #include "cli/cluster/quotas.h"
 #include "cli/cluster/topics.h"
-#include "registry/remote/diff.h"
-#include "security/rights/authorizer.h"
+#include "common/security/rights/authorizer.h"
+#include "services/registry/remote/diff.h"
 
 namespace cli::apply {
 

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
 
 namespace cli::apply {
 

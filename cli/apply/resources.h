@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "cli/schemas/snapshot.h"
-#include "security/rights/acl.h"
-#include "security/rights/quotas.h"
+#include "common/security/rights/acl.h"
+#include "common/security/rights/quotas.h"
 
 /// `moldau apply` and `moldau export`; see docs/apply.md.
 namespace cli::apply {

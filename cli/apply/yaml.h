@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/terminal/output.h"
+#include "common/base/status.h"
 
 namespace cli::yaml {
 

@@ -5,10 +5,10 @@
 #include <map>
 #include <set>
 
-#include "base/check.h"
-#include "base/text_file.h"
-#include "base/utf8.h"
 #include "cli/apply/yaml.h"
+#include "common/base/check.h"
+#include "common/base/text_file.h"
+#include "common/base/utf8.h"
 
 namespace cli::yaml {
 namespace {

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
-#include "base/check.h"
 #include "cli/apply/yaml.h"
+#include "common/base/check.h"
 
 namespace cli::yaml {
 namespace {

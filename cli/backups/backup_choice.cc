@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "cli/node/logging.h"
 #include "cli/terminal/time_text.h"
-#include "io/object/location.h"
+#include "common/io/object/location.h"
 
 namespace cli {
 namespace {

@@ -4,11 +4,11 @@
 #include <mutex>
 #include <string>
 
-#include "backup/reader.h"
 #include "broker/backup/open_bucket.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
+#include "services/backup/reader.h"
 
 namespace cli {
 

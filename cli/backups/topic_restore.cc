@@ -5,8 +5,8 @@
 
 #include "cli/cluster/alter_configs.h"
 #include "cli/records/record_sender.h"
-#include "config/bucket_options.h"
-#include "metadata/internal_topics.h"
+#include "common/config/bucket_options.h"
+#include "common/metadata/internal_topics.h"
 
 namespace cli {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "backup/reader.h"
 #include "cli/cluster/topics.h"
+#include "services/backup/reader.h"
 
 namespace cli {
 

@@ -2,10 +2,10 @@
 
 #include <cstdlib>
 
-#include "base/text_file.h"
 #include "cli/client/properties.h"
-#include "config/server_properties.h"
-#include "io/shard.h"
+#include "common/base/text_file.h"
+#include "common/config/server_properties.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

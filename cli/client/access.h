@@ -4,9 +4,9 @@
 #include <string_view>
 #include <utility>
 
-#include "base/status.h"
 #include "cli/client/properties.h"
-#include "kafka_client/access.h"
+#include "common/base/status.h"
+#include "common/kafka_client/access.h"
 
 namespace cli {
 

@@ -11,12 +11,12 @@
 #include "cli/client/kafka_client.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
-#include "io/shard.h"
-#include "io/tls/context.h"
-#include "kafka/messages/sasl_authenticate.h"
-#include "kafka/messages/sasl_handshake.h"
-#include "kafka_client/fake_broker.h"
-#include "security/identity/bearer.h"
+#include "common/io/shard.h"
+#include "common/io/tls/context.h"
+#include "common/kafka/messages/sasl_authenticate.h"
+#include "common/kafka/messages/sasl_handshake.h"
+#include "common/kafka_client/fake_broker.h"
+#include "common/security/identity/bearer.h"
 
 namespace cli {
 namespace {

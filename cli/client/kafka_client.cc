@@ -1,8 +1,8 @@
 #include "cli/client/kafka_client.h"
 
-#include "kafka/messages/describe_cluster.h"
-#include "kafka/messages/find_coordinator.h"
-#include "kafka_client/transport.h"
+#include "common/kafka/messages/describe_cluster.h"
+#include "common/kafka/messages/find_coordinator.h"
+#include "common/kafka_client/transport.h"
 
 namespace cli {
 namespace {

@@ -10,18 +10,18 @@
 #include <thread>
 #include <vector>
 
-#include "base/backoff.h"
-#include "base/bytes.h"
-#include "base/status.h"
 #include "cli/client/access.h"
 #include "cli/client/socket.h"
 #include "cli/terminal/common.h"
-#include "kafka/errors.h"
-#include "kafka/header.h"
-#include "kafka/messages/api_versions.h"
-#include "kafka/messages/metadata.h"
-#include "kafka/wire.h"
-#include "kafka_client/connection.h"
+#include "common/base/backoff.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/header.h"
+#include "common/kafka/messages/api_versions.h"
+#include "common/kafka/messages/metadata.h"
+#include "common/kafka/wire.h"
+#include "common/kafka_client/connection.h"
 
 namespace cli {
 
@@ -41,11 +41,12 @@ base::Status check_error(const Response& response, const std::string& what) {
     return failure(response.error_code, response.error_message, what);
 }
 
-/// check_error() for the status of an operation of kafka_client/. A failed call stays as it is.
+/// check_error() for the status of an operation of common/kafka_client/. A failed call stays as it
+/// is.
 base::Status check_operation(const base::Status&, const std::string& what);
 
-/// Runs an operation of kafka_client/ on a Connection::sender(), and returns what it passes to its
-/// callback.
+/// Runs an operation of common/kafka_client/ on a Connection::sender(), and returns what it passes
+/// to its callback.
 template <class Value, class Operation, class... Arguments>
 Value run_operation(Operation operation, const Arguments&... arguments) {
     Value out;
@@ -157,7 +158,7 @@ class KafkaClient {
         return call<Response>(any(), request);
     }
 
-    /// Like call(), for the operations of kafka_client/.
+    /// Like call(), for the operations of common/kafka_client/.
     kafka_client::SendCall sender(Connection& to) {
         return to.sender(deadline_, [this, &to] { return check_in_service(to.peer()); });
     }

@@ -6,10 +6,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
-#include "base/contains.h"
-#include "base/text_file.h"
 #include "cli/terminal/files.h"
-#include "config/property_text.h"
+#include "common/base/contains.h"
+#include "common/base/text_file.h"
+#include "common/config/property_text.h"
 
 namespace cli {
 namespace {

@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/properties.h"
+#include "common/base/status.h"
 
 namespace cli {
 

@@ -1,8 +1,8 @@
 #pragma once
 #include <string>
 
-#include "base/status.h"
-#include "kafka_client/access.h"
+#include "common/base/status.h"
+#include "common/kafka_client/access.h"
 
 namespace cli {
 

@@ -4,8 +4,8 @@
 
 #include "cli/client/access.h"
 #include "cli/terminal/client_arguments.h"
-#include "io/shard.h"
-#include "io/tls/context.h"
+#include "common/io/shard.h"
+#include "common/io/tls/context.h"
 
 namespace cli {
 namespace {

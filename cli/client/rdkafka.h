@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/access.h"
 #include "cli/terminal/common.h"
 #include "cli/terminal/record_text.h"
+#include "common/base/status.h"
 
 namespace cli {
 

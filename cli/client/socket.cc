@@ -8,9 +8,9 @@
 #include <optional>
 #include <utility>
 
-#include "base/check.h"
-#include "io/descriptors.h"
-#include "kafka_client/transport.h"
+#include "common/base/check.h"
+#include "common/io/descriptors.h"
+#include "common/kafka_client/transport.h"
 
 namespace cli {
 namespace {

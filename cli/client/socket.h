@@ -2,12 +2,12 @@
 #include <chrono>
 #include <memory>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/status.h"
-#include "io/caller_shard.h"
-#include "io/socket.h"
-#include "kafka_client/endpoint.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/caller_shard.h"
+#include "common/io/socket.h"
+#include "common/kafka_client/endpoint.h"
 
 namespace cli {
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "io/silent_port.h"
+#include "common/io/silent_port.h"
 
 namespace cli {
 namespace {

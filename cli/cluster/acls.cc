@@ -4,10 +4,10 @@
 
 #include "cli/cluster/describe.h"
 #include "cli/cluster/features.h"
-#include "kafka/messages/create_acls.h"
-#include "kafka/messages/delete_acls.h"
-#include "kafka/messages/describe_acls.h"
-#include "security/rights/address.h"
+#include "common/kafka/messages/create_acls.h"
+#include "common/kafka/messages/delete_acls.h"
+#include "common/kafka/messages/describe_acls.h"
+#include "common/security/rights/address.h"
 
 namespace cli {
 namespace {

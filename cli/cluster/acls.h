@@ -2,10 +2,10 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
-#include "security/rights/acl.h"
-#include "security/rights/authorizer.h"
+#include "common/base/status.h"
+#include "common/security/rights/acl.h"
+#include "common/security/rights/authorizer.h"
 
 namespace cli {
 

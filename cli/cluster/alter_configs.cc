@@ -1,7 +1,7 @@
 #include "cli/cluster/alter_configs.h"
 
 #include "cli/terminal/option_units.h"
-#include "kafka/messages/incremental_alter_configs.h"
+#include "common/kafka/messages/incremental_alter_configs.h"
 
 namespace cli {
 

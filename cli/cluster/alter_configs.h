@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/describe.h"
+#include "common/base/status.h"
 
 namespace cli {
 

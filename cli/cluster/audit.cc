@@ -5,9 +5,9 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/time/time.h"
-#include "base/contains.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/time_text.h"
+#include "common/base/contains.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {

@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/status.h"
-#include "base/time.h"
-#include "security/rights/address.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/security/rights/address.h"
 
 /// Parses, filters and formats audit records for `moldau audit`. Pure.
 namespace cli {

@@ -1,6 +1,6 @@
 #pragma once
 #include "cli/client/kafka_client.h"
-#include "kafka/messages/backups.h"
+#include "common/kafka/messages/backups.h"
 
 namespace cli {
 

@@ -5,12 +5,12 @@
 #include <map>
 #include <utility>
 
-#include "base/contains.h"
 #include "cli/cluster/alter_configs.h"
 #include "cli/cluster/features.h"
-#include "config/balancer_options.h"
-#include "kafka/messages/list_partition_reassignments.h"
-#include "metadata/features.h"
+#include "common/base/contains.h"
+#include "common/config/balancer_options.h"
+#include "common/kafka/messages/list_partition_reassignments.h"
+#include "common/metadata/features.h"
 
 namespace cli {
 namespace {

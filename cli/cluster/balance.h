@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
-#include "kafka/messages/balance.h"
+#include "common/base/status.h"
+#include "common/kafka/messages/balance.h"
 
 // Requests to the controller's balancer. The rows of its status may be about a second old, but its
 // state is never a verdict on brokers or options that have changed since.

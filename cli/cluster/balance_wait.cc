@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "base/contains.h"
 #include "cli/cluster/balance_view.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/overview.h"
+#include "common/base/contains.h"
 
 namespace cli {
 namespace {

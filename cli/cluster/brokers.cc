@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <chrono>
 
-#include "base/contains.h"
 #include "cli/cluster/alter_configs.h"
 #include "cli/terminal/output.h"
-#include "config/balancer_options.h"
-#include "config/broker_options.h"
-#include "kafka/messages/unregister_broker.h"
+#include "common/base/contains.h"
+#include "common/config/balancer_options.h"
+#include "common/config/broker_options.h"
+#include "common/kafka/messages/unregister_broker.h"
 
 namespace cli {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
-#include "kafka/messages/describe_cluster.h"
+#include "common/base/status.h"
+#include "common/kafka/messages/describe_cluster.h"
 
 namespace cli {
 

@@ -5,7 +5,7 @@
 
 #include "cli/client/kafka_client.h"
 #include "cli/terminal/output.h"
-#include "kafka/messages/deleted_topics.h"
+#include "common/kafka/messages/deleted_topics.h"
 
 namespace cli {
 

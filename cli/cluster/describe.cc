@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "kafka/messages/describe_configs.h"
+#include "common/kafka/messages/describe_configs.h"
 
 namespace cli {
 namespace {

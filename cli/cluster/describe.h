@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
-#include "config/view.h"
-#include "kafka/messages/describe_cluster.h"
+#include "common/base/status.h"
+#include "common/config/view.h"
+#include "common/kafka/messages/describe_cluster.h"
 
 namespace cli {
 

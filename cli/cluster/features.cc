@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/cluster/describe.h"
-#include "kafka/messages/api_versions.h"
-#include "metadata/features.h"
+#include "common/kafka/messages/api_versions.h"
+#include "common/metadata/features.h"
 
 namespace cli {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
 #include "cli/terminal/output.h"
+#include "common/base/status.h"
 
 namespace cli {
 

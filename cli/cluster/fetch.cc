@@ -1,7 +1,7 @@
 #include "cli/cluster/fetch.h"
 
 #include "cli/terminal/output.h"
-#include "kafka/messages/fetch.h"
+#include "common/kafka/messages/fetch.h"
 
 namespace cli {
 

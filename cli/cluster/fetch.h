@@ -1,10 +1,10 @@
 #pragma once
 #include <cstdint>
 
-#include "base/bytes.h"
-#include "base/ids.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/partition_leaders.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
 
 namespace cli {
 

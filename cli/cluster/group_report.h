@@ -1,7 +1,7 @@
 #pragma once
 #include "cli/terminal/output.h"
-#include "kafka/group_description.h"
-#include "kafka_client/lag.h"
+#include "common/kafka/group_description.h"
+#include "common/kafka_client/lag.h"
 
 // The output of `group describe`.
 namespace cli {

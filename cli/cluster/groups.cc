@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "kafka/messages/delete_groups.h"
-#include "kafka/messages/delete_share_group_offsets.h"
-#include "kafka/messages/offset_delete.h"
+#include "common/kafka/messages/delete_groups.h"
+#include "common/kafka/messages/delete_share_group_offsets.h"
+#include "common/kafka/messages/offset_delete.h"
 
 namespace cli {
 namespace {

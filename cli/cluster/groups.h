@@ -4,9 +4,9 @@
 
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/offsets.h"
-#include "kafka/group_description.h"
-#include "kafka/messages/list_groups.h"
-#include "kafka_client/groups.h"
+#include "common/kafka/group_description.h"
+#include "common/kafka/messages/list_groups.h"
+#include "common/kafka_client/groups.h"
 
 // Requests to group coordinators. Each function makes one attempt, for KafkaClient::retry.
 namespace cli {

@@ -3,10 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "cli/cluster/transactions.h"
-#include "kafka/messages/describe_producers.h"
-#include "kafka/messages/describe_transactions.h"
-#include "kafka/messages/list_transactions.h"
-#include "kafka_client/fake_broker.h"
+#include "common/kafka/messages/describe_producers.h"
+#include "common/kafka/messages/describe_transactions.h"
+#include "common/kafka/messages/list_transactions.h"
+#include "common/kafka_client/fake_broker.h"
 
 namespace cli {
 namespace {

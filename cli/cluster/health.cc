@@ -6,9 +6,9 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/ascii.h"
-#include "base/contains.h"
 #include "cli/terminal/output.h"
-#include "kafka/group_description.h"
+#include "common/base/contains.h"
+#include "common/kafka/group_description.h"
 
 namespace cli {
 namespace {

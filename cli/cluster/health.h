@@ -10,10 +10,10 @@
 #include "cli/cluster/describe.h"
 #include "cli/cluster/overview.h"
 #include "cli/cluster/survey.h"
-#include "kafka/backup_status.h"
-#include "kafka/messages/blocked_queue.h"
-#include "kafka/messages/degradation.h"
-#include "kafka/messages/metadata.h"
+#include "common/kafka/backup_status.h"
+#include "common/kafka/messages/blocked_queue.h"
+#include "common/kafka/messages/degradation.h"
+#include "common/kafka/messages/metadata.h"
 
 namespace cli {
 

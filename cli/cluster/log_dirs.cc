@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "kafka/messages/describe_log_dirs.h"
+#include "common/kafka/messages/describe_log_dirs.h"
 
 namespace cli {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <chrono>
 
-#include "base/backoff.h"
 #include "cli/terminal/progress.h"
 #include "cli/terminal/signals.h"
+#include "common/base/backoff.h"
 
 namespace cli {
 

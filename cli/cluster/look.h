@@ -3,10 +3,10 @@
 #include <string>
 #include <utility>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
 #include "cli/terminal/common.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
 
 namespace cli {
 

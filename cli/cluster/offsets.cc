@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "cli/terminal/output.h"
-#include "kafka_client/offsets.h"
+#include "common/kafka_client/offsets.h"
 
 namespace cli {
 namespace {

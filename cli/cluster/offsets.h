@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/partition_leaders.h"
 #include "cli/cluster/position.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
 
 namespace cli {
 

@@ -5,8 +5,8 @@
 
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
-#include "kafka/messages/list_partition_reassignments.h"
-#include "security/rights/acls.h"
+#include "common/kafka/messages/list_partition_reassignments.h"
+#include "common/security/rights/acls.h"
 
 namespace cli {
 

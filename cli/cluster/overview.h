@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "cli/cluster/describe.h"
-#include "kafka/messages/blocked_queue.h"
-#include "kafka/messages/degradation.h"
-#include "kafka/messages/metadata.h"
-#include "security/rights/acl.h"
+#include "common/kafka/messages/blocked_queue.h"
+#include "common/kafka/messages/degradation.h"
+#include "common/kafka/messages/metadata.h"
+#include "common/security/rights/acl.h"
 
 namespace cli {
 

@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
-#include "kafka_client/partitions.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/kafka_client/partitions.h"
 
 // For requests to the leaders of many partitions, where one failure must not hide the other
 // results.

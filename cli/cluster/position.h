@@ -2,10 +2,10 @@
 #include <cstdint>
 #include <string>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "kafka_client/partitions.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/kafka_client/partitions.h"
 
 namespace cli {
 

@@ -3,11 +3,11 @@
 #include <nlohmann/json_fwd.hpp>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
 #include "cli/terminal/output.h"
-#include "kafka/messages/describe_quorum.h"
-#include "kafka_client/quorum.h"
+#include "common/base/status.h"
+#include "common/kafka/messages/describe_quorum.h"
+#include "common/kafka_client/quorum.h"
 
 namespace cli {
 

@@ -3,9 +3,9 @@
 #include <vector>
 
 #include "cli/client/kafka_client.h"
-#include "kafka/messages/alter_client_quotas.h"
-#include "kafka/messages/describe_client_quotas.h"
-#include "security/rights/quotas.h"
+#include "common/kafka/messages/alter_client_quotas.h"
+#include "common/kafka/messages/describe_client_quotas.h"
+#include "common/security/rights/quotas.h"
 
 namespace cli {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
 #include "cli/cluster/overview.h"
 #include "cli/terminal/output.h"
-#include "metadata/restart_rule.h"
+#include "common/base/contains.h"
+#include "common/metadata/restart_rule.h"
 
 namespace cli {
 

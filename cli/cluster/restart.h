@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/cluster/describe.h"
-#include "kafka/messages/metadata.h"
+#include "common/base/status.h"
+#include "common/kafka/messages/metadata.h"
 
 namespace cli {
 

@@ -4,10 +4,10 @@
 #include <thread>
 
 #include "absl/strings/str_split.h"
-#include "base/contains.h"
 #include "cli/cluster/backups.h"
 #include "cli/cluster/describe.h"
-#include "config/certificate_warnings.h"
+#include "common/base/contains.h"
+#include "common/config/certificate_warnings.h"
 
 namespace cli {
 namespace {

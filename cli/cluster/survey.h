@@ -8,8 +8,8 @@
 #include "cli/client/access.h"
 #include "cli/client/socket.h"
 #include "cli/cluster/quorum.h"
-#include "kafka/messages/backups.h"
-#include "kafka/messages/describe_cluster.h"
+#include "common/kafka/messages/backups.h"
+#include "common/kafka/messages/describe_cluster.h"
 
 namespace cli {
 

@@ -5,7 +5,7 @@
 #include <chrono>
 
 #include "cli/terminal/common.h"
-#include "io/silent_port.h"
+#include "common/io/silent_port.h"
 
 namespace cli {
 namespace {

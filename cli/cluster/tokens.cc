@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "absl/strings/escaping.h"
-#include "kafka/messages/create_delegation_token.h"
-#include "kafka/messages/describe_delegation_token.h"
-#include "kafka/messages/expire_delegation_token.h"
-#include "kafka/messages/renew_delegation_token.h"
-#include "metadata/delegation_token.h"
-#include "security/identity/crypto.h"
+#include "common/kafka/messages/create_delegation_token.h"
+#include "common/kafka/messages/describe_delegation_token.h"
+#include "common/kafka/messages/expire_delegation_token.h"
+#include "common/kafka/messages/renew_delegation_token.h"
+#include "common/metadata/delegation_token.h"
+#include "common/security/identity/crypto.h"
 
 namespace cli {
 namespace {

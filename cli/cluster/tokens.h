@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
-#include "base/time.h"
 #include "cli/client/kafka_client.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
 
 namespace cli {
 

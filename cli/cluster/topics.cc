@@ -4,11 +4,11 @@
 
 #include "absl/strings/numbers.h"
 #include "cli/cluster/describe.h"
-#include "kafka/messages/create_partitions.h"
-#include "kafka/messages/create_topics.h"
-#include "kafka/messages/delete_records.h"
-#include "kafka/messages/delete_topics.h"
-#include "security/rights/acl.h"
+#include "common/kafka/messages/create_partitions.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/messages/delete_records.h"
+#include "common/kafka/messages/delete_topics.h"
+#include "common/security/rights/acl.h"
 
 namespace cli {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/offsets.h"
-#include "kafka/messages/delete_topics.h"
+#include "common/kafka/messages/delete_topics.h"
 
 namespace cli {
 

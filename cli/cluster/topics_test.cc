@@ -4,9 +4,9 @@
 
 #include <atomic>
 
-#include "kafka/messages/delete_topics.h"
-#include "kafka/messages/metadata.h"
-#include "kafka_client/fake_broker.h"
+#include "common/kafka/messages/delete_topics.h"
+#include "common/kafka/messages/metadata.h"
+#include "common/kafka_client/fake_broker.h"
 
 namespace cli {
 namespace {

@@ -5,9 +5,9 @@
 #include <iterator>
 #include <tuple>
 
-#include "kafka/messages/describe_producers.h"
-#include "metadata/internal_topics.h"
-#include "security/rights/acl.h"
+#include "common/kafka/messages/describe_producers.h"
+#include "common/metadata/internal_topics.h"
+#include "common/security/rights/acl.h"
 
 namespace cli {
 namespace {

@@ -7,13 +7,13 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/partition_leaders.h"
-#include "kafka/messages/describe_transactions.h"
-#include "kafka/messages/list_transactions.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/describe_transactions.h"
+#include "common/kafka/messages/list_transactions.h"
 
 namespace cli {
 

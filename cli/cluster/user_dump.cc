@@ -4,7 +4,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
-#include "metadata/scram_user.h"
+#include "common/metadata/scram_user.h"
 
 namespace cli {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/status.h"
-#include "security/identity/scram.h"
+#include "common/base/status.h"
+#include "common/security/identity/scram.h"
 
 namespace cli {
 

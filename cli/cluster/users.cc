@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "kafka/messages/alter_user_scram_credentials.h"
-#include "kafka/messages/describe_user_scram_credentials.h"
-#include "kafka_client/secret.h"
-#include "security/identity/scram.h"
+#include "common/kafka/messages/alter_user_scram_credentials.h"
+#include "common/kafka/messages/describe_user_scram_credentials.h"
+#include "common/kafka_client/secret.h"
+#include "common/security/identity/scram.h"
 
 namespace cli {
 namespace {

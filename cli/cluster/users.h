@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/user_dump.h"
-#include "security/identity/crypto.h"
+#include "common/base/status.h"
+#include "common/security/identity/crypto.h"
 
 namespace cli {
 

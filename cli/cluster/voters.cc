@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "kafka/messages/add_raft_voter.h"
-#include "kafka/messages/remove_raft_voter.h"
+#include "common/kafka/messages/add_raft_voter.h"
+#include "common/kafka/messages/remove_raft_voter.h"
 
 namespace cli {
 namespace {

@@ -1,9 +1,9 @@
 #pragma once
 #include <cstdint>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/quorum.h"
+#include "common/base/status.h"
 
 // Changes to the voters of the controller quorum. The active controller makes one at a time, and
 // rejects one that would leave it without a majority.

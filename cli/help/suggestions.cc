@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "base/options.h"
+#include "common/base/options.h"
 
 namespace cli::help {
 namespace {

@@ -4,8 +4,8 @@
 #include <map>
 
 #include "cli/terminal/output.h"
-#include "config/broker_options.h"
-#include "config/topic_options.h"
+#include "common/config/broker_options.h"
+#include "common/config/topic_options.h"
 #include "controller/decisions/names.h"
 #include "spdlog/fmt/fmt.h"
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
-#include "base/time.h"
-#include "kafka/messages/common.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/common.h"
 
 namespace cli {
 

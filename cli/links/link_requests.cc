@@ -4,11 +4,11 @@
 #include <array>
 
 #include "absl/strings/str_replace.h"
-#include "base/contains.h"
-#include "io/shard.h"
-#include "kafka_client/settings.h"
-#include "link/group_probe.h"
-#include "link/sync_topics.h"
+#include "common/base/contains.h"
+#include "common/io/shard.h"
+#include "common/kafka_client/settings.h"
+#include "services/link/group_probe.h"
+#include "services/link/sync_topics.h"
 
 namespace cli {
 namespace {

@@ -3,11 +3,11 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
-#include "config/link_options.h"
-#include "kafka/link_summary.h"
-#include "kafka/messages/alter_link.h"
+#include "common/base/status.h"
+#include "common/config/link_options.h"
+#include "common/kafka/link_summary.h"
+#include "common/kafka/messages/alter_link.h"
 
 // Requests about cluster links. Each makes one attempt, for KafkaClient::retry.
 namespace cli {

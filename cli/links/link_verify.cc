@@ -4,7 +4,6 @@
 #include <iterator>
 #include <thread>
 
-#include "base/contains.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/fetch.h"
 #include "cli/cluster/groups.h"
@@ -13,9 +12,10 @@
 #include "cli/links/rights_verify.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
-#include "link/sync_positions.h"
-#include "link/sync_rights.h"
-#include "link/sync_topics.h"
+#include "common/base/contains.h"
+#include "services/link/sync_positions.h"
+#include "services/link/sync_rights.h"
+#include "services/link/sync_topics.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {

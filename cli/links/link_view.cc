@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
 #include "cli/cluster/partition_leaders.h"
-#include "link/secrets.h"
-#include "link/sync_positions.h"
+#include "common/base/contains.h"
+#include "services/link/secrets.h"
+#include "services/link/sync_positions.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {

@@ -10,8 +10,8 @@
 #include "cli/links/log_cursor.h"
 #include "cli/links/reversal_plan.h"
 #include "cli/links/rights_verify.h"
-#include "kafka/records/builder.h"
-#include "link/sync_positions.h"
+#include "common/kafka/records/builder.h"
+#include "services/link/sync_positions.h"
 
 namespace cli {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "absl/hash/hash.h"
 #include "cli/terminal/output.h"
-#include "kafka/records/compression.h"
-#include "kafka/records/markers.h"
-#include "kafka/records/records.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/markers.h"
+#include "common/kafka/records/records.h"
 
 namespace cli {
 namespace {

@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/function.h"
-#include "base/status.h"
 #include "cli/cluster/position.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
 
 namespace cli {
 

@@ -4,8 +4,8 @@
 #include <map>
 
 #include "cli/terminal/output.h"
-#include "kafka/messages/describe_log_dirs.h"
-#include "metadata/link.h"
+#include "common/kafka/messages/describe_log_dirs.h"
+#include "common/metadata/link.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {

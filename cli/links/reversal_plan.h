@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/links/link_reversal.h"
-#include "kafka/messages/reversal_status.h"
+#include "common/kafka/messages/reversal_status.h"
 
 namespace cli {
 

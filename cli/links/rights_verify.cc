@@ -4,7 +4,7 @@
 
 #include "cli/cluster/acls.h"
 #include "cli/terminal/output.h"
-#include "link/sync_rights.h"
+#include "services/link/sync_rights.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/client/kafka_client.h"
-#include "security/rights/acl.h"
+#include "common/security/rights/acl.h"
 
 namespace cli {
 

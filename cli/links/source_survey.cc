@@ -10,11 +10,11 @@
 #include "cli/partitions/disks.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
-#include "io/shard.h"
-#include "kafka/records/batch.h"
-#include "link/copy_rules.h"
-#include "link/sync_topics.h"
-#include "metadata/internal_topics.h"
+#include "common/io/shard.h"
+#include "common/kafka/records/batch.h"
+#include "common/metadata/internal_topics.h"
+#include "services/link/copy_rules.h"
+#include "services/link/sync_topics.h"
 
 namespace cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <filesystem>
 
 #include "cli/terminal/files.h"
-#include "tiering/key_ring.h"
+#include "storage/tiering/key_ring.h"
 
 namespace cli::local {
 

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
 
 /// The bucket of a local cluster is the folder `bucket` in its directory, and `bucket.key` there is
 /// its key.

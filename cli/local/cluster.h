@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
 #include "cli/local/folder.h"
 #include "cli/terminal/common.h"
+#include "common/base/function.h"
 
 namespace cli::local {
 

@@ -6,10 +6,10 @@
 #include <sstream>
 
 #include <thread>
-#include "base/contains.h"
-#include "base/file.h"
 #include "broker/membership/link_faults.h"
 #include "cli/terminal/files.h"
+#include "common/base/contains.h"
+#include "common/base/file.h"
 
 namespace cli::local {
 

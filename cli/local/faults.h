@@ -5,8 +5,8 @@
 #include <vector>
 
 #include <chrono>
-#include "base/status.h"
 #include "cli/local/folder.h"
+#include "common/base/status.h"
 
 namespace cli::local {
 

@@ -16,13 +16,13 @@
 #include <thread>
 #include <utility>
 
-#include "base/file.h"
 #include "cli/local/properties.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/files.h"
 #include "cli/terminal/shell_quote.h"
-#include "config/property_text.h"
-#include "config/value_mistakes.h"
+#include "common/base/file.h"
+#include "common/config/property_text.h"
+#include "common/config/value_mistakes.h"
 
 namespace cli::local {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/local/process.h"
-#include "io/descriptor.h"
+#include "common/base/status.h"
+#include "common/io/descriptor.h"
 
 namespace cli::local {
 

@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "base/file.h"
 #include "cli/node/configuration.h"
+#include "common/base/file.h"
 
 namespace cli::local {
 namespace {

@@ -2,7 +2,7 @@
 #include <vector>
 
 #include "cli/local/cluster.h"
-#include "io/descriptor.h"
+#include "common/io/descriptor.h"
 
 namespace cli::local {
 

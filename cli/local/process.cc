@@ -17,10 +17,10 @@
 #include <thread>
 
 #include "absl/strings/numbers.h"
-#include "base/contains.h"
-#include "base/file.h"
-#include "io/descriptor.h"
-#include "io/watchdog.h"
+#include "common/base/contains.h"
+#include "common/base/file.h"
+#include "common/io/descriptor.h"
+#include "common/io/watchdog.h"
 
 namespace cli::local {
 namespace {

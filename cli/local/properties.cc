@@ -7,9 +7,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "base/file.h"
 #include "cli/terminal/files.h"
-#include "config/server_properties.h"
+#include "common/base/file.h"
+#include "common/config/server_properties.h"
 
 namespace cli::local {
 namespace {

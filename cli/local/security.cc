@@ -5,14 +5,14 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_cat.h"
-#include "base/text_file.h"
-#include "base/utf8.h"
 #include "cli/local/properties.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/files.h"
-#include "config/server_properties.h"
-#include "io/shard.h"
-#include "kafka_client/secret.h"
+#include "common/base/text_file.h"
+#include "common/base/utf8.h"
+#include "common/config/server_properties.h"
+#include "common/io/shard.h"
+#include "common/kafka_client/secret.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli::local {

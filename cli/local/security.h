@@ -2,9 +2,9 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/access.h"
 #include "cli/local/folder.h"
+#include "common/base/status.h"
 
 namespace cli::local {
 

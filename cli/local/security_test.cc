@@ -5,8 +5,8 @@
 
 #include <filesystem>
 
-#include "base/file.h"
 #include "cli/node/certificates.h"
+#include "common/base/file.h"
 
 namespace cli::local {
 namespace {

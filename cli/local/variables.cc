@@ -4,12 +4,12 @@
 #include <string_view>
 
 #include "absl/strings/str_join.h"
-#include "base/options.h"
 #include "cli/local/properties.h"
 #include "cli/local/security.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/prompt.h"
-#include "config/listener_key.h"
+#include "common/base/options.h"
+#include "common/config/listener_key.h"
 
 namespace cli::local {
 namespace {

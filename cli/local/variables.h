@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "cli/local/folder.h"
-#include "config/environment.h"
+#include "common/config/environment.h"
 
 namespace cli::local {
 

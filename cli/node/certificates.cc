@@ -6,11 +6,11 @@
 #include <filesystem>
 #include <set>
 
-#include "base/text_file.h"
 #include "cli/terminal/files.h"
-#include "security/identity/certificate.h"
-#include "security/identity/revocation.h"
-#include "security/identity/subject.h"
+#include "common/base/text_file.h"
+#include "common/security/identity/certificate.h"
+#include "common/security/identity/revocation.h"
+#include "common/security/identity/subject.h"
 
 namespace cli {
 namespace {

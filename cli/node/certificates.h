@@ -2,9 +2,9 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
-#include "base/time.h"
-#include "security/identity/issuer.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/security/identity/issuer.h"
 
 namespace cli {
 

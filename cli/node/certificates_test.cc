@@ -5,9 +5,9 @@
 
 #include <filesystem>
 
-#include "io/shard.h"
-#include "security/identity/certificate.h"
-#include "security/identity/trust.h"
+#include "common/io/shard.h"
+#include "common/security/identity/certificate.h"
+#include "common/security/identity/trust.h"
 
 namespace cli {
 namespace {

@@ -3,13 +3,13 @@
 #include <unistd.h>
 
 #include "absl/strings/str_cat.h"
-#include "base/text_file.h"
 #include "cli/client/access.h"
 #include "cli/node/image_sources.h"
 #include "cli/terminal/option_units.h"
-#include "config/broker_options.h"
-#include "config/environment.h"
-#include "io/host.h"
+#include "common/base/text_file.h"
+#include "common/config/broker_options.h"
+#include "common/config/environment.h"
+#include "common/io/host.h"
 
 namespace cli {
 

@@ -3,9 +3,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/status.h"
-#include "config/environment.h"
-#include "config/server_properties.h"
+#include "common/base/status.h"
+#include "common/config/environment.h"
+#include "common/config/server_properties.h"
 
 namespace cli {
 

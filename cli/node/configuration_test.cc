@@ -8,8 +8,8 @@
 #include <fstream>
 
 #include "cli/client/access.h"
-#include "config/broker_options.h"
-#include "io/host.h"
+#include "common/config/broker_options.h"
+#include "common/io/host.h"
 
 namespace cli {
 namespace {

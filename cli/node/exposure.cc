@@ -6,9 +6,9 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "broker/registry/logins.h"
-#include "config/listener_options.h"
-#include "config/view.h"
-#include "io/host.h"
+#include "common/config/listener_options.h"
+#include "common/config/view.h"
+#include "common/io/host.h"
 
 namespace cli {
 namespace {

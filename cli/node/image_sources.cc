@@ -4,12 +4,12 @@
 #include <filesystem>
 
 #include "absl/strings/ascii.h"
-#include "base/contains.h"
-#include "base/options.h"
-#include "base/text_file.h"
-#include "config/environment.h"
-#include "config/listener_key.h"
-#include "config/listeners.h"
+#include "common/base/contains.h"
+#include "common/base/options.h"
+#include "common/base/text_file.h"
+#include "common/config/environment.h"
+#include "common/config/listener_key.h"
+#include "common/config/listeners.h"
 
 namespace cli {
 

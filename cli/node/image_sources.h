@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
-#include "config/server_properties.h"
+#include "common/base/status.h"
+#include "common/config/server_properties.h"
 
 namespace cli {
 

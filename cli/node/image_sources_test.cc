@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "security/identity/jaas.h"
+#include "common/security/identity/jaas.h"
 
 namespace cli {
 namespace {

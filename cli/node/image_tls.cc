@@ -3,9 +3,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "base/text_file.h"
 #include "cli/node/image_sources.h"
-#include "config/listener_key.h"
+#include "common/base/text_file.h"
+#include "common/config/listener_key.h"
 
 namespace cli {
 

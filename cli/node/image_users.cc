@@ -4,11 +4,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "base/options.h"
-#include "base/text_file.h"
 #include "cli/node/image_sources.h"
-#include "config/listener_key.h"
-#include "security/identity/jaas_file.h"
+#include "common/base/options.h"
+#include "common/base/text_file.h"
+#include "common/config/listener_key.h"
+#include "common/security/identity/jaas_file.h"
 
 namespace cli {
 

@@ -1,6 +1,6 @@
 #include "cli/node/own_node.h"
 
-#include "config/view.h"
+#include "common/config/view.h"
 
 namespace cli {
 

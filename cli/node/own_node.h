@@ -1,9 +1,9 @@
 #pragma once
 #include <cstdint>
 
-#include "base/status.h"
 #include "cli/client/socket.h"
-#include "config/server_properties.h"
+#include "common/base/status.h"
+#include "common/config/server_properties.h"
 
 namespace cli {
 

@@ -1,7 +1,7 @@
 #pragma once
 #include <string_view>
 
-#include "base/status.h"
+#include "common/base/status.h"
 
 namespace cli {
 

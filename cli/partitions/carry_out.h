@@ -2,9 +2,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/status.h"
 #include "cli/partitions/moves.h"
 #include "cli/terminal/common.h"
+#include "common/base/status.h"
 
 namespace cli {
 

@@ -1,7 +1,7 @@
 #include "cli/partitions/disks.h"
 
 #include "cli/terminal/output.h"
-#include "kafka/messages/describe_log_dirs.h"
+#include "common/kafka/messages/describe_log_dirs.h"
 
 namespace cli {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
 #include "cli/partitions/moves.h"
+#include "common/base/status.h"
 
 namespace cli {
 

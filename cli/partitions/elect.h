@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "cli/client/kafka_client.h"
-#include "kafka/messages/elect_leaders.h"
+#include "common/kafka/messages/elect_leaders.h"
 
 namespace cli {
 

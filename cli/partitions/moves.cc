@@ -6,8 +6,8 @@
 #include <optional>
 #include <tuple>
 
-#include "base/contains.h"
 #include "cli/terminal/output.h"
+#include "common/base/contains.h"
 
 namespace cli {
 

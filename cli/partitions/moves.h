@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/status.h"
-#include "kafka/messages/metadata.h"
+#include "common/base/status.h"
+#include "common/kafka/messages/metadata.h"
 
 namespace cli {
 

@@ -4,13 +4,13 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_join.h"
-#include "base/contains.h"
 #include "cli/cluster/balance.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/overview.h"
 #include "cli/partitions/disks.h"
-#include "kafka/messages/alter_partition_reassignments.h"
-#include "kafka/messages/list_partition_reassignments.h"
+#include "common/base/contains.h"
+#include "common/kafka/messages/alter_partition_reassignments.h"
+#include "common/kafka/messages/list_partition_reassignments.h"
 
 namespace cli {
 

@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/alter_configs.h"
 #include "cli/partitions/moves.h"
 #include "cli/terminal/common.h"
 #include "cli/terminal/output.h"
+#include "common/base/status.h"
 #include "nlohmann/json_fwd.hpp"
 
 namespace cli {

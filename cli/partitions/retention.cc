@@ -6,15 +6,15 @@
 #include <utility>
 
 #include "absl/strings/match.h"
-#include "base/contains.h"
 #include "cli/cluster/offsets.h"
 #include "cli/cluster/overview.h"
 #include "cli/partitions/disks.h"
 #include "cli/terminal/output.h"
-#include "config/bucket_options.h"
-#include "config/topic_options.h"
-#include "config/view.h"
-#include "io/shard.h"
+#include "common/base/contains.h"
+#include "common/config/bucket_options.h"
+#include "common/config/topic_options.h"
+#include "common/config/view.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

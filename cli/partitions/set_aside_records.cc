@@ -1,8 +1,8 @@
 #include "cli/partitions/set_aside_records.h"
 
-#include "kafka/records/compression.h"
-#include "kafka/records/markers.h"
-#include "kafka/records/records.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/markers.h"
+#include "common/kafka/records/records.h"
 
 namespace cli {
 namespace {

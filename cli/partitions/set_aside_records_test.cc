@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "io/memory_disk.h"
-#include "kafka/records/builder.h"
-#include "kafka/records/markers.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/builder.h"
+#include "common/kafka/records/markers.h"
 
 namespace cli {
 namespace {

@@ -4,8 +4,8 @@
 #include <span>
 #include <utility>
 
-#include "kafka/records/compression.h"
-#include "kafka/records/records.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/records.h"
 
 namespace cli {
 namespace {

@@ -3,10 +3,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "cli/terminal/record_text.h"
-#include "kafka/messages/share_fetch.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/kafka/messages/share_fetch.h"
 
 namespace cli {
 

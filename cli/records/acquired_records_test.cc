@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "kafka/records/builder.h"
+#include "common/kafka/records/builder.h"
 
 namespace cli {
 namespace {

@@ -1,7 +1,7 @@
 #include "cli/records/filter.h"
 
 #include <algorithm>
-#include "kafka_client/search.h"
+#include "common/kafka_client/search.h"
 
 namespace cli {
 namespace {

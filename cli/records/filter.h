@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "base/regex.h"
-#include "base/status.h"
 #include "cli/cluster/offsets.h"
 #include "cli/terminal/record_text.h"
+#include "common/base/regex.h"
+#include "common/base/status.h"
 
 // Selects the topics and records that `moldau consume` prints. Pure.
 namespace cli {

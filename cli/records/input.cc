@@ -11,7 +11,7 @@
 
 #include "absl/strings/escaping.h"
 #include "cli/terminal/output.h"
-#include "registry/formats/json_text.h"
+#include "services/registry/formats/json_text.h"
 
 namespace cli {
 namespace {

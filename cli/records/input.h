@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
 #include "cli/terminal/record_text.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
 
 // Parses the input of `moldau produce`.
 namespace cli {

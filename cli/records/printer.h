@@ -4,11 +4,11 @@
 #include <optional>
 #include <string>
 
-#include "base/status.h"
 #include "cli/records/filter.h"
 #include "cli/schemas/record_codec.h"
 #include "cli/terminal/common.h"
 #include "cli/terminal/progress.h"
+#include "common/base/status.h"
 
 namespace cli {
 

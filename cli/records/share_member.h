@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/client/kafka_client.h"
-#include "kafka/messages/share_group_heartbeat.h"
+#include "common/kafka/messages/share_group_heartbeat.h"
 
 namespace cli {
 

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "cli/records/share_member.h"
-#include "kafka/messages/share_acknowledge.h"
-#include "kafka/messages/share_fetch.h"
+#include "common/kafka/messages/share_acknowledge.h"
+#include "common/kafka/messages/share_fetch.h"
 
 namespace cli {
 

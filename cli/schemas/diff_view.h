@@ -1,7 +1,7 @@
 #pragma once
 #include <vector>
 
-#include "registry/remote/diff.h"
+#include "services/registry/remote/diff.h"
 
 namespace cli {
 

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "cli/schemas/changes.h"
-#include "registry/core/subject.h"
-#include "registry/remote/loader.h"
+#include "services/registry/core/subject.h"
+#include "services/registry/remote/loader.h"
 
 namespace cli {
 namespace {

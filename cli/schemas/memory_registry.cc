@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "base/check.h"
+#include "common/base/check.h"
 
 namespace cli {
 

@@ -1,6 +1,6 @@
 #pragma once
 #include "cli/schemas/registry_client.h"
-#include "registry/api/api.h"
+#include "services/registry/api/api.h"
 
 namespace cli {
 

@@ -7,9 +7,9 @@
 
 #include "cli/schemas/schema_file.h"
 #include "cli/terminal/shell_quote.h"
-#include "registry/core/subject.h"
-#include "registry/formats/frame.h"
-#include "registry/remote/loader.h"
+#include "services/registry/core/subject.h"
+#include "services/registry/formats/frame.h"
+#include "services/registry/remote/loader.h"
 
 namespace cli {
 namespace {

@@ -6,9 +6,9 @@
 #include <thread>
 #include <utility>
 
-#include "base/backoff.h"
-#include "registry/core/subject.h"
-#include "registry/remote/loader.h"
+#include "common/base/backoff.h"
+#include "services/registry/core/subject.h"
+#include "services/registry/remote/loader.h"
 
 namespace cli {
 namespace {

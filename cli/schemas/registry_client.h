@@ -7,7 +7,7 @@
 
 #include "cli/schemas/transport.h"
 #include "cli/terminal/output.h"
-#include "registry/remote/resources.h"
+#include "services/registry/remote/resources.h"
 
 namespace cli {
 

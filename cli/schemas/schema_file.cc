@@ -6,7 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
-#include "base/text_file.h"
+#include "common/base/text_file.h"
 
 namespace cli {
 namespace {

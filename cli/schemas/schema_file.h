@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/status.h"
-#include "registry/remote/resources.h"
+#include "common/base/status.h"
+#include "services/registry/remote/resources.h"
 
 namespace cli {
 

@@ -2,13 +2,13 @@
 
 #include <utility>
 
-#include "base/contains.h"
-#include "base/options.h"
 #include "cli/client/access.h"
 #include "cli/cluster/describe.h"
-#include "config/listeners.h"
-#include "io/host.h"
-#include "io/shard.h"
+#include "common/base/contains.h"
+#include "common/base/options.h"
+#include "common/config/listeners.h"
+#include "common/io/host.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

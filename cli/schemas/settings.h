@@ -3,10 +3,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/status.h"
 #include "cli/client/properties.h"
 #include "cli/terminal/common.h"
-#include "io/tls/options.h"
+#include "common/base/status.h"
+#include "common/io/tls/options.h"
 
 namespace cli {
 

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "registry/core/subject.h"
+#include "services/registry/core/subject.h"
 
 namespace cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "cli/client/access.h"
-#include "io/http/transfer.h"
+#include "common/io/http/transfer.h"
 
 namespace cli {
 namespace {

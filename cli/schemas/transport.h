@@ -3,8 +3,8 @@
 #include <functional>
 #include <string>
 
-#include "base/status.h"
 #include "cli/schemas/settings.h"
+#include "common/base/status.h"
 
 namespace cli {
 

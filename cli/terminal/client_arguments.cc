@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "base/text_file.h"
+#include "common/base/text_file.h"
 
 namespace cli {
 namespace {

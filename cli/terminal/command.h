@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "base/function.h"
-#include "base/status.h"
 #include "cli/terminal/common.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
 
 // What commands are built with. Only they include this: CLI11 takes long to compile.
 namespace cli {

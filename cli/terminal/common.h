@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "base/status.h"
+#include "common/base/status.h"
 
 namespace cli {
 

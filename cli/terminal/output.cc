@@ -11,7 +11,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_join.h"
-#include "base/utf8.h"
+#include "common/base/utf8.h"
 
 namespace cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <iostream>
 
-#include "base/text_file.h"
+#include "common/base/text_file.h"
 
 namespace cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <iostream>
 
 #include "absl/strings/ascii.h"
-#include "base/text_file.h"
 #include "cli/terminal/output.h"
+#include "common/base/text_file.h"
 
 namespace cli {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 #include <string>
 
-#include "base/status.h"
+#include "common/base/status.h"
 
 namespace cli {
 

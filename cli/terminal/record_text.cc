@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/escaping.h"
-#include "base/utf8.h"
 #include "cli/terminal/output.h"
+#include "common/base/utf8.h"
 
 namespace cli {
 namespace {

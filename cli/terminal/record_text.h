@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/status.h"
-#include "base/time.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
 
 namespace cli {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "config/broker_options.h"
+#include "common/config/broker_options.h"
 
 namespace cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace cli {
 

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <utility>
 
-#include "base/backoff.h"
+#include "common/base/backoff.h"
 
 namespace client {
 

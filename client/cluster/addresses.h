@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace client {
 

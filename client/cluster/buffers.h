@@ -2,8 +2,8 @@
 #include <memory>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/status.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
 
 namespace grpc {
 class ByteBuffer;

@@ -1,7 +1,7 @@
 #pragma once
 #include <chrono>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace client {
 

@@ -5,14 +5,14 @@
 #include <chrono>
 #include <utility>
 
-#include "base/text_file.h"
 #include "client/cluster/clock.h"
 #include "client/cluster/errors.h"
 #include "client/cluster/fork.h"
 #include "client/cluster/request.h"
 #include "client/wire/messages.h"
 #include "client/wire/methods.h"
-#include "security/identity/keys.h"
+#include "common/base/text_file.h"
+#include "common/security/identity/keys.h"
 
 namespace moldau {
 

@@ -13,9 +13,9 @@
 #include "client/cluster/links.h"
 #include "client/cluster/request.h"
 #include "client/wire/methods.h"
-#include "io/silent_port.h"
+#include "common/io/silent_port.h"
+#include "common/security/identity/key_fixture.h"
 #include "moldau/client.h"
-#include "security/identity/key_fixture.h"
 
 namespace client {
 namespace {

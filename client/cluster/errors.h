@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "kafka/errors.h"
+#include "common/kafka/errors.h"
 #include "moldau/error.h"
 
 namespace client {

@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/endian.h"
 #include "client/cluster/fake_cluster.h"
 #include "client/cluster/fake_groups.h"
 #include "client/cluster/fake_partition.h"
 #include "client/cluster/fake_queue.h"
+#include "common/base/endian.h"
 
 namespace grpc {
 class Service;

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "kafka/errors.h"
+#include "common/kafka/errors.h"
 
 namespace client {
 

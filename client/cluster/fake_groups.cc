@@ -1,6 +1,6 @@
 #include "client/cluster/fake_groups.h"
 
-#include "kafka/errors.h"
+#include "common/kafka/errors.h"
 
 namespace client {
 

@@ -2,9 +2,9 @@
 
 #include <span>
 
-#include "kafka/records/batch.h"
-#include "kafka/records/compression.h"
-#include "kafka/records/records.h"
+#include "common/kafka/records/batch.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/records.h"
 
 namespace client {
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "kafka/errors.h"
+#include "common/kafka/errors.h"
 #include "storage/producers.h"
 
 namespace client {

@@ -19,7 +19,7 @@
 #include "client/cluster/fork.h"
 #include "client/wire/messages.h"
 #include "client/wire/methods.h"
-#include "io/transport/connection.h"
+#include "common/io/transport/connection.h"
 
 namespace client {
 

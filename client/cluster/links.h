@@ -8,11 +8,11 @@
 #include <set>
 #include <string>
 
-#include "base/bytes.h"
-#include "base/status.h"
 #include "client/cluster/addresses.h"
 #include "client/cluster/liveness.h"
-#include "kafka/errors.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
+#include "common/kafka/errors.h"
 
 namespace grpc {
 class Channel;

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace client {
 

@@ -5,8 +5,8 @@
 #include <thread>
 #include <vector>
 
-#include "base/function.h"
-#include "base/time.h"
+#include "common/base/function.h"
+#include "common/base/time.h"
 
 namespace client {
 

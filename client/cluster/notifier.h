@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <mutex>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace client {
 

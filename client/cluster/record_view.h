@@ -2,8 +2,8 @@
 #include <optional>
 #include <vector>
 
-#include "base/bytes.h"
-#include "kafka/records/records.h"
+#include "common/base/bytes.h"
+#include "common/kafka/records/records.h"
 #include "moldau/record.h"
 
 namespace client {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "base/backoff.h"
 #include "client/cluster/errors.h"
-#include "io/transport/connection.h"
+#include "common/base/backoff.h"
+#include "common/io/transport/connection.h"
 
 namespace client {
 

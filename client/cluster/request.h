@@ -7,14 +7,14 @@
 #include <string>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/status.h"
-#include "base/time.h"
 #include "client/cluster/clock.h"
 #include "client/cluster/links.h"
 #include "client/cluster/notifier.h"
 #include "client/cluster/watchdog.h"
-#include "kafka/errors.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/kafka/errors.h"
 
 namespace client {
 

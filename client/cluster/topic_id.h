@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/uuid.h"
+#include "common/base/uuid.h"
 
 namespace client {
 

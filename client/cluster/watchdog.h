@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
 #include "client/cluster/links.h"
 #include "client/cluster/notifier.h"
+#include "common/base/time.h"
 
 namespace client {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "client/cluster/errors.h"
-#include "kafka/records/records.h"
+#include "common/kafka/records/records.h"
 
 namespace client {
 

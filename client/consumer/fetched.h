@@ -4,13 +4,13 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
 #include "client/cluster/buffers.h"
 #include "client/wire/messages.h"
-#include "kafka/records/aborted_batches.h"
-#include "kafka/records/batch.h"
-#include "kafka/records/compression.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/kafka/records/aborted_batches.h"
+#include "common/kafka/records/batch.h"
+#include "common/kafka/records/compression.h"
 
 namespace client {
 

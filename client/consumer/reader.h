@@ -8,13 +8,13 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
 #include "client/cluster/positions.h"
 #include "client/cluster/watchdog.h"
 #include "client/consumer/fetched.h"
 #include "client/consumer/membership.h"
 #include "client/consumer/reply_stream.h"
 #include "client/consumer/topics.h"
+#include "common/base/ids.h"
 #include "moldau/consumer.h"
 #include "moldau/error.h"
 

@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
 #include "client/consumer/fetched.h"
-#include "kafka/records/records.h"
+#include "common/base/ids.h"
+#include "common/kafka/records/records.h"
 #include "moldau/record.h"
 
 namespace client {

@@ -4,12 +4,12 @@
 #include <optional>
 #include <vector>
 
-#include "base/backoff.h"
-#include "base/bytes.h"
-#include "base/status.h"
 #include "client/cluster/buffers.h"
 #include "client/cluster/links.h"
 #include "client/cluster/notifier.h"
+#include "common/base/backoff.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
 
 namespace client {
 

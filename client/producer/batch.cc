@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "base/check.h"
-#include "base/crc32c.h"
-#include "base/endian.h"
 #include "client/cluster/record_view.h"
-#include "kafka/records/compression.h"
+#include "common/base/check.h"
+#include "common/base/crc32c.h"
+#include "common/base/endian.h"
+#include "common/kafka/records/compression.h"
 
 namespace client {
 

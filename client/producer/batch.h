@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/time.h"
 #include "client/producer/record_buffer.h"
-#include "kafka/records/batch.h"
+#include "common/base/bytes.h"
+#include "common/base/time.h"
+#include "common/kafka/records/batch.h"
 #include "moldau/producer.h"
 
 namespace client {

@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "base/varint.h"
-#include "kafka/records/compression.h"
-#include "kafka/records/records.h"
+#include "common/base/varint.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/records.h"
 
 namespace client {
 namespace {

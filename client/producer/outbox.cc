@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
 #include "client/cluster/clock.h"
 #include "client/cluster/errors.h"
 #include "client/cluster/request.h"
 #include "client/wire/methods.h"
-#include "kafka/records/partitioner.h"
+#include "common/base/check.h"
+#include "common/kafka/records/partitioner.h"
 
 namespace client {
 

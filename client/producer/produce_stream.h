@@ -2,10 +2,10 @@
 #include <functional>
 #include <memory>
 
-#include "base/bytes.h"
-#include "base/status.h"
 #include "client/cluster/links.h"
 #include "client/cluster/loop.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
 
 namespace client {
 

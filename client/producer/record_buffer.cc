@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "base/varint.h"
+#include "common/base/varint.h"
 
 namespace client {
 

@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <memory>
 
-#include "base/bytes.h"
-#include "base/time.h"
+#include "common/base/bytes.h"
+#include "common/base/time.h"
 #include "moldau/record.h"
 
 namespace client {

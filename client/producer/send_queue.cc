@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <limits>
 
-#include "base/backoff.h"
-#include "base/check.h"
+#include "common/base/backoff.h"
+#include "common/base/check.h"
 
 namespace client {
 

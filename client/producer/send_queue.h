@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/time.h"
 #include "client/producer/batch.h"
-#include "kafka/errors.h"
+#include "common/base/time.h"
+#include "common/kafka/errors.h"
 
 namespace client {
 

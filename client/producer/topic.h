@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
 #include "client/cluster/topic_id.h"
 #include "client/producer/batch.h"
 #include "client/producer/send_queue.h"
 #include "client/wire/messages.h"
+#include "common/base/time.h"
 
 namespace client {
 

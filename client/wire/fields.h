@@ -1,8 +1,8 @@
 #pragma once
-#include "base/pieces.h"
-#include "base/protobuf.h"
-#include "base/status.h"
-#include "kafka/errors.h"
+#include "common/base/pieces.h"
+#include "common/base/protobuf.h"
+#include "common/base/status.h"
+#include "common/kafka/errors.h"
 
 /// Helpers for the parsers of replies. Pure.
 namespace client {

@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "base/endian.h"
-#include "base/protobuf.h"
 #include "client/wire/fields.h"
+#include "common/base/endian.h"
+#include "common/base/protobuf.h"
 
 namespace client {
 

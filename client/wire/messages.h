@@ -5,12 +5,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/pieces.h"
-#include "base/status.h"
-#include "base/uuid.h"
-#include "kafka/errors.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/pieces.h"
+#include "common/base/status.h"
+#include "common/base/uuid.h"
+#include "common/kafka/errors.h"
 
 /// The messages of proto/broker.proto that the client uses. The read_ functions fail with kDataLoss
 /// on malformed input. Pure.

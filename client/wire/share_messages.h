@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "kafka/errors.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/kafka/errors.h"
 #include "moldau/share_consumer.h"
 
 /// The messages of the ShareConsume call. Pure.

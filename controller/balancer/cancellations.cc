@@ -1,6 +1,6 @@
 #include <string>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
 #include "controller/balancer/goals.h"
 #include "controller/decisions/broker_ids.h"
 

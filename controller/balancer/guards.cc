@@ -4,16 +4,16 @@
 #include <set>
 #include <string>
 
-#include "base/broker_list.h"
-#include "config/balancer_options.h"
+#include "common/base/broker_list.h"
+#include "common/config/balancer_options.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/features.h"
+#include "common/metadata/partition_state.h"
+#include "common/metadata/records.h"
 #include "controller/balancer/model.h"
 #include "controller/balancer/settings.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/security.h"
-#include "metadata/broker_flags.h"
-#include "metadata/features.h"
-#include "metadata/partition_state.h"
-#include "metadata/records.h"
 
 namespace balancer {
 

@@ -2,9 +2,9 @@
 #include <map>
 #include <optional>
 
+#include "common/kafka/errors.h"
 #include "controller/balancer/loads.h"
 #include "controller/decisions/decision.h"
-#include "kafka/errors.h"
 
 namespace balancer {
 

@@ -3,12 +3,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "config/broker_options.h"
+#include "common/config/broker_options.h"
+#include "common/metadata/broker_flags.h"
 #include "controller/balancer/testing.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/rebalance.h"
-#include "metadata/broker_flags.h"
 
 namespace balancer {
 namespace {

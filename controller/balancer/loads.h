@@ -2,8 +2,8 @@
 #include <map>
 #include <memory>
 
-#include "base/ids.h"
-#include "kafka/messages/report_load.h"
+#include "common/base/ids.h"
+#include "common/kafka/messages/report_load.h"
 
 namespace balancer {
 

@@ -4,10 +4,10 @@
 #include <map>
 #include <string>
 
-#include "base/contains.h"
-#include "config/balancer_options.h"
-#include "metadata/broker_flags.h"
-#include "metadata/internal_topics.h"
+#include "common/base/contains.h"
+#include "common/config/balancer_options.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/internal_topics.h"
 
 namespace balancer {
 

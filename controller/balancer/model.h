@@ -6,9 +6,9 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/inlined_vector.h"
-#include "base/time.h"
+#include "common/base/time.h"
+#include "common/metadata/image.h"
 #include "controller/balancer/loads.h"
-#include "metadata/image.h"
 
 namespace balancer {
 

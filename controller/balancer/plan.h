@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "kafka/messages/balance.h"
-#include "metadata/image.h"
+#include "common/kafka/messages/balance.h"
+#include "common/metadata/image.h"
 
 namespace balancer {
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
+#include "common/metadata/features.h"
+#include "common/metadata/partition_state.h"
 #include "controller/balancer/goals.h"
 #include "controller/balancer/status.h"
-#include "metadata/features.h"
-#include "metadata/partition_state.h"
 
 namespace balancer {
 

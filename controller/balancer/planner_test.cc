@@ -3,11 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
+#include "common/metadata/partition_state.h"
 #include "controller/balancer/actions.h"
 #include "controller/balancer/testing.h"
 #include "controller/decisions/rebalance.h"
-#include "metadata/partition_state.h"
 
 namespace balancer {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <tuple>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
 #include "controller/balancer/goals.h"
 
 namespace balancer {

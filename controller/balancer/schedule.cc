@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
 
 namespace balancer {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "config/balancer_options.h"
-#include "metadata/features.h"
+#include "common/config/balancer_options.h"
+#include "common/metadata/features.h"
 
 namespace balancer {
 

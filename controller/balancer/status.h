@@ -1,7 +1,7 @@
 #pragma once
+#include "common/kafka/messages/balance.h"
 #include "controller/balancer/model.h"
 #include "controller/balancer/schedule.h"
-#include "kafka/messages/balance.h"
 
 namespace balancer {
 

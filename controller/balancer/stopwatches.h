@@ -2,7 +2,7 @@
 #include <map>
 #include <utility>
 
-#include "base/time.h"
+#include "common/base/time.h"
 
 namespace balancer {
 

@@ -3,12 +3,12 @@
 #include <string>
 #include <vector>
 
-#include "config/balancer_options.h"
+#include "common/config/balancer_options.h"
+#include "common/metadata/features.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/reassignments.h"
 #include "controller/decisions/testing.h"
 #include "controller/decisions/topics.h"
-#include "metadata/features.h"
 
 namespace balancer {
 

@@ -1,10 +1,10 @@
 #include <algorithm>
 #include <set>
 
+#include "common/metadata/features.h"
+#include "common/metadata/records.h"
+#include "common/security/rights/acls.h"
 #include "controller/decisions/security.h"
-#include "metadata/features.h"
-#include "metadata/records.h"
-#include "security/rights/acls.h"
 
 namespace controller {
 

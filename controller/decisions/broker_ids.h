@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/contains.h"
-#include "base/ids.h"
+#include "common/base/contains.h"
+#include "common/base/ids.h"
 
 namespace controller {
 

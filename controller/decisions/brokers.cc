@@ -3,17 +3,17 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/contains.h"
-#include "config/balancer_options.h"
-#include "config/broker_options.h"
+#include "common/base/contains.h"
+#include "common/config/balancer_options.h"
+#include "common/config/broker_options.h"
+#include "common/metadata/drained.h"
+#include "common/metadata/features.h"
+#include "common/metadata/partition_state.h"
+#include "common/metadata/records.h"
+#include "common/metadata/restored_ids.h"
 #include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/shared_defaults.h"
-#include "metadata/drained.h"
-#include "metadata/features.h"
-#include "metadata/partition_state.h"
-#include "metadata/records.h"
-#include "metadata/restored_ids.h"
 
 namespace controller {
 

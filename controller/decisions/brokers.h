@@ -3,9 +3,9 @@
 #include <optional>
 #include <variant>
 
+#include "common/kafka/errors.h"
 #include "controller/decisions/decision.h"
 #include "controller/decisions/producer_ids.h"
-#include "kafka/errors.h"
 
 namespace controller {
 

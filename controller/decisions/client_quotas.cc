@@ -6,9 +6,9 @@
 #include <limits>
 #include <set>
 
+#include "common/metadata/records.h"
+#include "common/security/rights/quotas.h"
 #include "controller/decisions/security.h"
-#include "metadata/records.h"
-#include "security/rights/quotas.h"
 
 namespace controller {
 

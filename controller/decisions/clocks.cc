@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "base/check.h"
-#include "base/trusted_time.h"
+#include "common/base/check.h"
+#include "common/base/trusted_time.h"
 
 namespace controller {
 

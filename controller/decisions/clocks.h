@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
 
 namespace controller {
 

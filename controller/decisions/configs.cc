@@ -5,21 +5,21 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
-#include "base/option_text.h"
-#include "config/balancer_options.h"
-#include "config/broker_options.h"
-#include "config/group_options.h"
-#include "config/group_settings.h"
-#include "config/option_rules.h"
-#include "config/topic_options.h"
+#include "common/base/option_text.h"
+#include "common/config/balancer_options.h"
+#include "common/config/broker_options.h"
+#include "common/config/group_options.h"
+#include "common/config/group_settings.h"
+#include "common/config/option_rules.h"
+#include "common/config/topic_options.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/records.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/rebalance.h"
 #include "controller/decisions/registry_topic.h"
 #include "controller/decisions/security.h"
 #include "controller/decisions/tiers.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
-#include "metadata/records.h"
 
 namespace controller {
 

@@ -2,10 +2,10 @@
 #include <optional>
 #include <string>
 
+#include "common/kafka/errors.h"
+#include "common/kafka/messages/alter_configs.h"
+#include "common/kafka/messages/incremental_alter_configs.h"
 #include "controller/decisions/decision.h"
-#include "kafka/errors.h"
-#include "kafka/messages/alter_configs.h"
-#include "kafka/messages/incremental_alter_configs.h"
 
 namespace controller {
 

@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "common/metadata/features.h"
 #include "controller/decisions/security.h"
 #include "controller/decisions/testing.h"
-#include "metadata/features.h"
 
 namespace controller {
 namespace {

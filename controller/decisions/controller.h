@@ -2,9 +2,9 @@
 #include <memory>
 #include <span>
 
-#include "base/status.h"
+#include "common/base/status.h"
+#include "common/metadata/delta.h"
 #include "controller/decisions/entry.h"
-#include "metadata/delta.h"
 
 namespace controller {
 

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <map>
 
-#include "base/utf8.h"
+#include "common/base/utf8.h"
+#include "common/metadata/features.h"
+#include "common/metadata/link_records.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/links.h"
-#include "metadata/features.h"
-#include "metadata/link_records.h"
 
 namespace controller {
 

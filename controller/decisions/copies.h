@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/time.h"
+#include "common/base/time.h"
+#include "common/metadata/link.h"
 #include "controller/decisions/decision.h"
-#include "metadata/link.h"
 
 /// The steps that the decisions on links share.
 namespace controller {

@@ -1,8 +1,8 @@
 #pragma once
 #include <vector>
 
-#include "config/view.h"
-#include "metadata/image.h"
+#include "common/config/view.h"
+#include "common/metadata/image.h"
 #include "proto/metadata.pb.h"
 
 namespace controller {

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
+#include "common/metadata/snapshot.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/partitions.h"
 #include "controller/decisions/testing.h"
 #include "controller/decisions/topics.h"
-#include "metadata/snapshot.h"
 
 namespace controller {
 namespace {

@@ -3,16 +3,16 @@
 #include <algorithm>
 #include <set>
 
-#include "config/broker_options.h"
+#include "common/config/broker_options.h"
+#include "common/metadata/deleted_topic.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/link.h"
+#include "common/metadata/partition_state.h"
+#include "common/metadata/records.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/recovery.h"
 #include "controller/decisions/topics.h"
-#include "metadata/deleted_topic.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
-#include "metadata/link.h"
-#include "metadata/partition_state.h"
-#include "metadata/records.h"
 
 namespace controller {
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <span>
 
-#include "base/time.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/deleted_topics.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/deleted_topics.h"
 
 namespace controller {
 

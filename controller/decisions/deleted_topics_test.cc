@@ -2,16 +2,16 @@
 
 #include <gmock/gmock.h>
 
-#include "config/broker_options.h"
+#include "common/config/broker_options.h"
+#include "common/metadata/deleted_topic.h"
+#include "common/metadata/features.h"
+#include "common/metadata/link.h"
+#include "common/metadata/link_records.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/log_reports.h"
 #include "controller/decisions/recovery.h"
 #include "controller/decisions/testing.h"
 #include "controller/decisions/topics.h"
-#include "metadata/deleted_topic.h"
-#include "metadata/features.h"
-#include "metadata/link.h"
-#include "metadata/link_records.h"
 
 namespace controller {
 namespace {

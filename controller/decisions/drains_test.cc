@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
-#include "config/broker_options.h"
+#include "common/config/broker_options.h"
+#include "common/metadata/drained.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/configs.h"
@@ -11,7 +12,6 @@
 #include "controller/decisions/rebalance.h"
 #include "controller/decisions/testing.h"
 #include "controller/decisions/topics.h"
-#include "metadata/drained.h"
 
 namespace controller {
 namespace {

@@ -2,16 +2,16 @@
 
 #include <algorithm>
 
-#include "base/check.h"
-#include "config/min_isr.h"
+#include "common/base/check.h"
+#include "common/config/min_isr.h"
+#include "common/metadata/deleted_topic.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/drained.h"
+#include "common/metadata/features.h"
+#include "common/metadata/partition_state.h"
+#include "common/metadata/records.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/log_election.h"
-#include "metadata/deleted_topic.h"
-#include "metadata/delta.h"
-#include "metadata/drained.h"
-#include "metadata/features.h"
-#include "metadata/partition_state.h"
-#include "metadata/records.h"
 
 namespace controller {
 

@@ -3,9 +3,9 @@
 #include <functional>
 #include <vector>
 
+#include "common/kafka/messages/elect_leaders.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/elect_leaders.h"
 
 namespace controller {
 

@@ -1,7 +1,7 @@
 #include <set>
 #include <string>
 
-#include "base/broker_list.h"
+#include "common/base/broker_list.h"
 #include "controller/decisions/elections.h"
 
 namespace controller {

@@ -5,18 +5,18 @@
 #include <set>
 #include <string_view>
 
-#include "config/link_options.h"
+#include "common/config/link_options.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/link.h"
+#include "common/metadata/records.h"
+#include "common/metadata/safeguards.h"
+#include "common/metadata/tier.h"
+#include "common/security/rights/acls.h"
+#include "common/security/rights/quotas.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/registry_topic.h"
 #include "controller/decisions/shared_defaults.h"
-#include "metadata/broker_flags.h"
-#include "metadata/internal_topics.h"
-#include "metadata/link.h"
-#include "metadata/records.h"
-#include "metadata/safeguards.h"
-#include "metadata/tier.h"
-#include "security/rights/acls.h"
-#include "security/rights/quotas.h"
 
 namespace controller {
 

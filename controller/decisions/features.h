@@ -3,9 +3,9 @@
 #include <optional>
 #include <vector>
 
+#include "common/kafka/messages/update_features.h"
+#include "common/metadata/features.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/update_features.h"
-#include "metadata/features.h"
 
 namespace controller {
 

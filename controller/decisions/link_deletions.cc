@@ -2,8 +2,8 @@
 
 #include <map>
 
-#include "metadata/features.h"
-#include "metadata/link_records.h"
+#include "common/metadata/features.h"
+#include "common/metadata/link_records.h"
 
 namespace controller {
 

@@ -1,6 +1,6 @@
 #pragma once
+#include "common/kafka/messages/delete_topics.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/delete_topics.h"
 
 namespace controller {
 

@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "config/link_options.h"
+#include "common/config/link_options.h"
 #include "controller/decisions/links.h"
 
 namespace controller {

@@ -2,12 +2,12 @@
 #include <map>
 #include <string>
 
-#include "base/ids.h"
-#include "base/time.h"
-#include "kafka/messages/describe_links.h"
-#include "kafka/messages/report_copies.h"
-#include "kafka/messages/sync_link.h"
-#include "metadata/link.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/describe_links.h"
+#include "common/kafka/messages/report_copies.h"
+#include "common/kafka/messages/sync_link.h"
+#include "common/metadata/link.h"
 
 namespace controller {
 

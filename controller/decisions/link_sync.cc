@@ -3,20 +3,20 @@
 #include <map>
 #include <utility>
 
-#include "base/check.h"
-#include "config/link_options.h"
-#include "config/view.h"
+#include "common/base/check.h"
+#include "common/config/link_options.h"
+#include "common/config/view.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/link_records.h"
+#include "common/security/rights/acls.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/copies.h"
 #include "controller/decisions/links.h"
 #include "controller/decisions/security.h"
 #include "controller/decisions/topics.h"
-#include "metadata/delta.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
-#include "metadata/link_records.h"
-#include "security/rights/acls.h"
 
 namespace controller {
 

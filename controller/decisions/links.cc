@@ -4,16 +4,16 @@
 #include <algorithm>
 #include <set>
 
-#include "config/link_options.h"
-#include "config/value_mistakes.h"
+#include "common/config/link_options.h"
+#include "common/config/value_mistakes.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/link_records.h"
+#include "common/metadata/tier.h"
 #include "controller/decisions/copies.h"
 #include "controller/decisions/names.h"
 #include "controller/decisions/producer_ids.h"
 #include "controller/decisions/security.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
-#include "metadata/link_records.h"
-#include "metadata/tier.h"
 
 namespace controller {
 

@@ -7,12 +7,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/time.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/alter_link.h"
+#include "common/kafka/messages/report_copies.h"
+#include "common/kafka/messages/sync_link.h"
+#include "common/metadata/link.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/alter_link.h"
-#include "kafka/messages/report_copies.h"
-#include "kafka/messages/sync_link.h"
-#include "metadata/link.h"
 
 /// Decisions on cluster links and their topics. The requests' headers describe what each does.
 /// `now` is the wall clock, which is only recorded. See decision 42.

@@ -3,16 +3,16 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "config/link_options.h"
+#include "common/config/link_options.h"
+#include "common/metadata/features.h"
+#include "common/metadata/scram_user.h"
+#include "common/security/rights/acls.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/link_progress.h"
 #include "controller/decisions/producer_ids.h"
 #include "controller/decisions/security.h"
 #include "controller/decisions/testing.h"
 #include "controller/decisions/topics.h"
-#include "metadata/features.h"
-#include "metadata/scram_user.h"
-#include "security/rights/acls.h"
 
 namespace controller {
 namespace {

@@ -4,10 +4,10 @@
 #include <optional>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/metadata/image.h"
 #include "controller/decisions/brokers.h"
-#include "metadata/image.h"
 
 namespace controller {
 

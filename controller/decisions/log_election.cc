@@ -4,8 +4,8 @@
 #include <tuple>
 #include <vector>
 
+#include "common/metadata/partition_state.h"
 #include "controller/decisions/recovery.h"
-#include "metadata/partition_state.h"
 
 namespace controller {
 

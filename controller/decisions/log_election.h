@@ -1,8 +1,8 @@
 #pragma once
 #include <optional>
 
+#include "common/metadata/image.h"
 #include "controller/decisions/broker_ids.h"
-#include "metadata/image.h"
 
 namespace controller {
 

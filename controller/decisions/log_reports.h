@@ -1,6 +1,6 @@
 #pragma once
+#include "common/kafka/messages/report_logs.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/report_logs.h"
 
 namespace controller {
 

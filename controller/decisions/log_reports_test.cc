@@ -3,12 +3,12 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
+#include "common/metadata/features.h"
+#include "common/metadata/partition_state.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/partitions.h"
 #include "controller/decisions/testing.h"
-#include "metadata/features.h"
-#include "metadata/partition_state.h"
 
 namespace controller {
 namespace {

@@ -8,15 +8,15 @@
 #include <utility>
 #include <vector>
 
-#include "base/time.h"
+#include "common/base/time.h"
+#include "common/kafka/api.h"
+#include "common/kafka/messages/create_partitions.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/messages/delete_topics.h"
+#include "common/security/rights/quotas.h"
+#include "common/security/rights/usage.h"
 #include "controller/decisions/decision.h"
 #include "controller/decisions/requester.h"
-#include "kafka/api.h"
-#include "kafka/messages/create_partitions.h"
-#include "kafka/messages/create_topics.h"
-#include "kafka/messages/delete_topics.h"
-#include "security/rights/quotas.h"
-#include "security/rights/usage.h"
 
 namespace controller {
 

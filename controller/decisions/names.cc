@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/utf8.h"
+#include "common/base/utf8.h"
 
 namespace controller {
 

@@ -4,10 +4,10 @@
 #include <optional>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/time.h"
-#include "kafka/messages/blocked_queue.h"
-#include "kafka/messages/degradation.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/blocked_queue.h"
+#include "common/kafka/messages/degradation.h"
 
 namespace controller {
 

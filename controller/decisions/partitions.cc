@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <map>
 
+#include "common/metadata/partition_state.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/elections.h"
-#include "metadata/partition_state.h"
 
 namespace controller {
 

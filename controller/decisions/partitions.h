@@ -1,6 +1,6 @@
 #pragma once
+#include "common/kafka/messages/alter_partition.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/alter_partition.h"
 
 namespace controller {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <tuple>
 
-#include "base/contains.h"
-#include "metadata/broker_flags.h"
+#include "common/base/contains.h"
+#include "common/metadata/broker_flags.h"
 
 namespace controller {
 

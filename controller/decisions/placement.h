@@ -3,9 +3,9 @@
 #include <optional>
 #include <vector>
 
-#include "base/ids.h"
-#include "kafka/errors.h"
-#include "metadata/image.h"
+#include "common/base/ids.h"
+#include "common/kafka/errors.h"
+#include "common/metadata/image.h"
 
 namespace controller {
 

@@ -4,13 +4,13 @@
 #include <optional>
 #include <set>
 
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/partition_state.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/placement.h"
-#include "metadata/broker_flags.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
-#include "metadata/partition_state.h"
 
 namespace controller {
 

@@ -1,7 +1,7 @@
 #pragma once
+#include "common/kafka/messages/alter_partition_reassignments.h"
+#include "common/kafka/messages/list_partition_reassignments.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/alter_partition_reassignments.h"
-#include "kafka/messages/list_partition_reassignments.h"
 
 namespace controller {
 

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "config/broker_options.h"
+#include "common/config/broker_options.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/partitions.h"

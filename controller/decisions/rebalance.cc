@@ -2,11 +2,11 @@
 
 #include <map>
 
-#include "config/balancer_options.h"
+#include "common/config/balancer_options.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/records.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/elections.h"
-#include "metadata/broker_flags.h"
-#include "metadata/records.h"
 
 namespace controller {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "metadata/delta.h"
-#include "metadata/features.h"
-#include "metadata/partition_state.h"
-#include "metadata/records.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/features.h"
+#include "common/metadata/partition_state.h"
+#include "common/metadata/records.h"
 
 namespace controller {
 

@@ -1,8 +1,8 @@
 #pragma once
 #include <cstdint>
 
-#include "base/status.h"
-#include "metadata/image.h"
+#include "common/base/status.h"
+#include "common/metadata/image.h"
 
 namespace controller {
 

@@ -2,9 +2,9 @@
 
 #include <string>
 
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 #include "controller/decisions/security.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
 
 namespace controller {
 

@@ -1,9 +1,9 @@
 #pragma once
 #include <optional>
 
-#include "config/dynamic_configs.h"
-#include "kafka/errors.h"
-#include "metadata/image.h"
+#include "common/config/dynamic_configs.h"
+#include "common/kafka/errors.h"
+#include "common/metadata/image.h"
 
 /// Guards the topic of the schema registry: there is at most one, and it keeps its records.
 namespace controller {

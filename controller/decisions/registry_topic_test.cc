@@ -2,14 +2,14 @@
 
 #include <gtest/gtest.h>
 
+#include "common/metadata/internal_topics.h"
+#include "common/security/rights/acls.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/reassignments.h"
 #include "controller/decisions/security.h"
 #include "controller/decisions/testing.h"
 #include "controller/decisions/topics.h"
-#include "metadata/internal_topics.h"
-#include "security/rights/acls.h"
 
 namespace controller {
 namespace {

@@ -1,8 +1,8 @@
-#include "base/bytes.h"
+#include "common/base/bytes.h"
+#include "common/metadata/features.h"
+#include "common/metadata/records.h"
+#include "common/security/identity/scram.h"
 #include "controller/decisions/security.h"
-#include "metadata/features.h"
-#include "metadata/records.h"
-#include "security/identity/scram.h"
 
 namespace controller {
 

@@ -1,6 +1,6 @@
 #include "controller/decisions/security.h"
 
-#include "metadata/features.h"
+#include "common/metadata/features.h"
 
 namespace controller {
 

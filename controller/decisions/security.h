@@ -5,14 +5,14 @@
 #include <optional>
 #include <string>
 
+#include "common/kafka/errors.h"
+#include "common/kafka/messages/alter_client_quotas.h"
+#include "common/kafka/messages/alter_user_scram_credentials.h"
+#include "common/kafka/messages/create_acls.h"
+#include "common/kafka/messages/delete_acls.h"
+#include "common/security/rights/acl.h"
+#include "common/security/rights/quotas.h"
 #include "controller/decisions/decision.h"
-#include "kafka/errors.h"
-#include "kafka/messages/alter_client_quotas.h"
-#include "kafka/messages/alter_user_scram_credentials.h"
-#include "kafka/messages/create_acls.h"
-#include "kafka/messages/delete_acls.h"
-#include "security/rights/acl.h"
-#include "security/rights/quotas.h"
 
 /// Decisions on users, ACLs and quotas. Below metadata.version 4 they all fail with
 /// `unsupported_version`. A request with more than max_changes changes is rejected as a whole.

@@ -4,11 +4,11 @@
 
 #include <limits>
 
-#include "base/bytes.h"
+#include "common/base/bytes.h"
+#include "common/metadata/features.h"
+#include "common/security/identity/scram.h"
+#include "common/security/rights/acls.h"
 #include "controller/decisions/testing.h"
-#include "metadata/features.h"
-#include "security/identity/scram.h"
-#include "security/rights/acls.h"
 
 namespace controller {
 namespace {

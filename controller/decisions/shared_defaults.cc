@@ -4,11 +4,11 @@
 #include <optional>
 #include <set>
 
-#include "base/broker_list.h"
-#include "config/shared_options.h"
+#include "common/base/broker_list.h"
+#include "common/config/shared_options.h"
+#include "common/metadata/features.h"
+#include "common/metadata/records.h"
 #include "controller/decisions/elections.h"
-#include "metadata/features.h"
-#include "metadata/records.h"
 
 namespace controller {
 

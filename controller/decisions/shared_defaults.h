@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "common/metadata/safeguards.h"
 #include "controller/decisions/decision.h"
-#include "metadata/safeguards.h"
 
 namespace controller {
 

@@ -3,14 +3,14 @@
 #include <gmock/gmock.h>
 
 #include "absl/strings/escaping.h"
+#include "common/metadata/deleted_topic.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/features.h"
+#include "common/metadata/partition_state.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/testing.h"
-#include "metadata/deleted_topic.h"
-#include "metadata/delta.h"
-#include "metadata/features.h"
-#include "metadata/partition_state.h"
 
 namespace controller {
 namespace {

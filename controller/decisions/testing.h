@@ -3,13 +3,13 @@
 #include <string>
 #include <vector>
 
-#include "base/check.h"
+#include "common/base/check.h"
+#include "common/metadata/records.h"
+#include "common/metadata/snapshot.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/controller.h"
 #include "controller/decisions/decision.h"
 #include "controller/decisions/placement.h"
-#include "metadata/records.h"
-#include "metadata/snapshot.h"
 
 namespace controller {
 

@@ -1,13 +1,13 @@
 #include "controller/decisions/tiers.h"
 
 #include "absl/strings/numbers.h"
-#include "base/contains.h"
-#include "config/bucket_options.h"
+#include "common/base/contains.h"
+#include "common/config/bucket_options.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/link.h"
+#include "common/metadata/tier.h"
 #include "controller/decisions/security.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
-#include "metadata/link.h"
-#include "metadata/tier.h"
 
 namespace controller {
 

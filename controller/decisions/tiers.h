@@ -2,9 +2,9 @@
 #include <optional>
 #include <string>
 
+#include "common/kafka/errors.h"
+#include "common/kafka/messages/commit_tier.h"
 #include "controller/decisions/decision.h"
-#include "kafka/errors.h"
-#include "kafka/messages/commit_tier.h"
 
 namespace controller {
 

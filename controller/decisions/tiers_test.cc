@@ -2,11 +2,11 @@
 
 #include <gmock/gmock.h>
 
+#include "common/metadata/deleted_topic.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/features.h"
+#include "common/metadata/tier.h"
 #include "controller/decisions/testing.h"
-#include "metadata/deleted_topic.h"
-#include "metadata/delta.h"
-#include "metadata/features.h"
-#include "metadata/tier.h"
 
 namespace controller {
 namespace {

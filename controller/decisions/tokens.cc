@@ -5,10 +5,10 @@
 #include <optional>
 #include <string_view>
 
-#include "base/bytes.h"
-#include "metadata/delegation_token.h"
-#include "metadata/features.h"
-#include "metadata/records.h"
+#include "common/base/bytes.h"
+#include "common/metadata/delegation_token.h"
+#include "common/metadata/features.h"
+#include "common/metadata/records.h"
 
 namespace controller {
 

@@ -2,11 +2,11 @@
 #include <cstddef>
 #include <string>
 
-#include "base/time.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/create_delegation_token.h"
+#include "common/kafka/messages/expire_delegation_token.h"
+#include "common/kafka/messages/renew_delegation_token.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/create_delegation_token.h"
-#include "kafka/messages/expire_delegation_token.h"
-#include "kafka/messages/renew_delegation_token.h"
 
 /// Delegation tokens (KIP-48). Requests fail with `delegation_token_auth_disabled` without
 /// delegation.token.secret.key, and with `unsupported_version` below metadata.version 5.

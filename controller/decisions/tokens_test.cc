@@ -3,10 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
-#include "base/bytes.h"
+#include "common/base/bytes.h"
+#include "common/metadata/delegation_token.h"
+#include "common/metadata/features.h"
 #include "controller/decisions/testing.h"
-#include "metadata/delegation_token.h"
-#include "metadata/features.h"
 
 namespace controller {
 namespace {

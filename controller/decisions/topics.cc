@@ -4,7 +4,12 @@
 #include <map>
 #include <set>
 
-#include "config/described_config.h"
+#include "common/config/described_config.h"
+#include "common/metadata/deleted_topic.h"
+#include "common/metadata/drained.h"
+#include "common/metadata/features.h"
+#include "common/metadata/link.h"
+#include "common/metadata/records.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/deleted_topics.h"
@@ -13,11 +18,6 @@
 #include "controller/decisions/placement.h"
 #include "controller/decisions/registry_topic.h"
 #include "controller/decisions/tiers.h"
-#include "metadata/deleted_topic.h"
-#include "metadata/drained.h"
-#include "metadata/features.h"
-#include "metadata/link.h"
-#include "metadata/records.h"
 
 namespace controller {
 

@@ -5,11 +5,11 @@
 #include <span>
 #include <string>
 
-#include "base/time.h"
+#include "common/base/time.h"
+#include "common/kafka/messages/create_partitions.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/messages/delete_topics.h"
 #include "controller/decisions/decision.h"
-#include "kafka/messages/create_partitions.h"
-#include "kafka/messages/create_topics.h"
-#include "kafka/messages/delete_topics.h"
 
 namespace controller {
 

@@ -3,9 +3,9 @@
 #include <climits>
 #include <utility>
 
-#include "base/check.h"
+#include "common/base/check.h"
+#include "common/metadata/snapshot.h"
 #include "controller/quorum/sealed.h"
-#include "metadata/snapshot.h"
 #include "proto/metadata.pb.h"
 
 namespace quorum {

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/status.h"
-#include "metadata/delta.h"
-#include "metadata/image.h"
+#include "common/base/status.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/image.h"
 
 namespace quorum {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/metadata/snapshot.h"
 #include "controller/quorum/testing.h"
-#include "metadata/snapshot.h"
 
 namespace quorum {
 namespace {

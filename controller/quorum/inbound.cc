@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "io/transport/convert.h"
+#include "common/io/transport/convert.h"
 #include "proto/raft.grpc.pb.h"
 
 namespace quorum {

@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/uuid.h"
+#include "common/base/function.h"
+#include "common/base/uuid.h"
+#include "common/io/shard.h"
 #include "controller/quorum/roster.h"
 #include "controller/quorum/wire.h"
 #include "controller/raft/message.h"
-#include "io/shard.h"
 
 namespace grpc {
 class Service;

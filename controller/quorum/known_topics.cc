@@ -1,8 +1,8 @@
 #include "controller/quorum/known_topics.h"
 
+#include "common/metadata/features.h"
+#include "common/metadata/records.h"
 #include "controller/quorum/log_scan.h"
-#include "metadata/features.h"
-#include "metadata/records.h"
 
 namespace quorum {
 

@@ -1,7 +1,7 @@
 #pragma once
 #include "absl/container/flat_hash_set.h"
-#include "base/ids.h"
-#include "base/status.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
 #include "controller/quorum/log_store.h"
 
 namespace quorum {

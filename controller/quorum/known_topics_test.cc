@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/metadata/features.h"
 #include "controller/quorum/testing.h"
-#include "metadata/features.h"
 
 namespace quorum {
 namespace {

@@ -1,8 +1,8 @@
 #include "controller/quorum/log_scan.h"
 
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 #include "controller/quorum/sealed.h"
-#include "metadata/delta.h"
-#include "metadata/records.h"
 
 namespace quorum {
 

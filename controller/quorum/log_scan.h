@@ -1,7 +1,7 @@
 #pragma once
 #include <functional>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "controller/quorum/log_store.h"
 
 // Reads a metadata log to its end while Raft is not running. Uncommitted entries are included.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "controller/quorum/chunks.h"
 #include "controller/quorum/rows.h"
 #include "controller/quorum/sealed.h"

@@ -6,10 +6,10 @@
 #include <span>
 #include <string>
 
-#include "base/function.h"
-#include "base/status.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/metadata/image.h"
 #include "controller/raft/storage.h"
-#include "metadata/image.h"
 #include "storage/store/store.h"
 
 namespace quorum {

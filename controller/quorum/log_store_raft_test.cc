@@ -7,10 +7,10 @@
 #include <random>
 #include <set>
 
+#include "common/metadata/snapshot.h"
 #include "controller/quorum/log_store.h"
 #include "controller/quorum/testing.h"
 #include "controller/raft/raft.h"
-#include "metadata/snapshot.h"
 
 namespace quorum {
 namespace {

@@ -1,4 +1,4 @@
-#include "base/check.h"
+#include "common/base/check.h"
 #include "controller/quorum/log_store.h"
 #include "controller/quorum/rows.h"
 

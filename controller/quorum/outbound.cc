@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "common/io/transport/direct/status_message.h"
+#include "common/io/transport/handshakes.h"
 #include "controller/quorum/wire.h"
-#include "io/transport/direct/status_message.h"
-#include "io/transport/handshakes.h"
 #include "proto/raft.pb.h"
 
 namespace quorum {

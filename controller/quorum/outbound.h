@@ -3,12 +3,12 @@
 #include <cstdint>
 #include <string>
 
-#include "base/status.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/io/transport/reconnecting_stream.h"
 #include "controller/quorum/peers.h"
 #include "controller/quorum/send_queue.h"
 #include "controller/raft/message.h"
-#include "io/shard.h"
-#include "io/transport/reconnecting_stream.h"
 
 namespace quorum {
 

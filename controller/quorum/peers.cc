@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "controller/quorum/inbound.h"
 #include "controller/quorum/outbound.h"
 

@@ -9,13 +9,13 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "base/status.h"
-#include "base/uuid.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/base/uuid.h"
+#include "common/io/shard.h"
+#include "common/io/transport/call_tracker.h"
 #include "controller/quorum/roster.h"
 #include "controller/raft/message.h"
-#include "io/shard.h"
-#include "io/transport/call_tracker.h"
 
 namespace grpc {
 class Service;

@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
+#include "common/base/check.h"
+#include "common/io/run_on.h"
+#include "common/io/transport/server.h"
 #include "controller/quorum/peers.h"
-#include "io/run_on.h"
-#include "io/transport/server.h"
 
 namespace quorum {
 

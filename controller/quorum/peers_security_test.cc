@@ -1,5 +1,5 @@
+#include "common/io/transport/fixture.h"
 #include "controller/quorum/peers_fixture.h"
-#include "io/transport/fixture.h"
 
 namespace quorum {
 namespace {

@@ -5,10 +5,10 @@
 #include <map>
 #include <thread>
 
-#include "base/crc32c.h"
+#include "common/base/crc32c.h"
+#include "common/io/silent_port.h"
 #include "controller/quorum/peers_fixture.h"
 #include "controller/quorum/wire.h"
-#include "io/silent_port.h"
 
 namespace quorum {
 namespace {

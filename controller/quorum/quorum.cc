@@ -4,7 +4,7 @@
 #include <climits>
 #include <utility>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "controller/quorum/chunks.h"
 #include "proto/metadata.pb.h"
 #include "spdlog/spdlog.h"

@@ -7,14 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "base/expected.h"
-#include "base/function.h"
-#include "base/status.h"
+#include "common/base/expected.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/image.h"
 #include "controller/quorum/log_store.h"
 #include "controller/raft/raft.h"
-#include "io/shard.h"
-#include "metadata/delta.h"
-#include "metadata/image.h"
 
 namespace quorum {
 

@@ -5,9 +5,9 @@
 
 #include <set>
 
+#include "common/io/fake_shards.h"
+#include "common/metadata/snapshot.h"
 #include "controller/quorum/testing.h"
-#include "io/fake_shards.h"
-#include "metadata/snapshot.h"
 #include "storage/store/memory_store.h"
 
 namespace quorum {

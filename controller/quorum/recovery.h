@@ -1,9 +1,9 @@
 #pragma once
 #include <string>
 
-#include "base/status.h"
+#include "common/base/status.h"
+#include "common/metadata/image.h"
 #include "controller/quorum/rows.h"
-#include "metadata/image.h"
 #include "storage/store/store.h"
 
 // The stored side of a forced recovery. Each change is one synced write.

@@ -1,6 +1,6 @@
 #pragma once
-#include "base/status.h"
-#include "base/uuid.h"
+#include "common/base/status.h"
+#include "common/base/uuid.h"
 #include "controller/quorum/wire.h"
 #include "controller/raft/configuration.h"
 #include "controller/raft/types.h"

@@ -1,6 +1,6 @@
 #include "controller/quorum/rows.h"
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "controller/quorum/sealed.h"
 
 namespace quorum::rows {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "controller/raft/message.h"
 #include "controller/raft/recovery.h"
 #include "controller/raft/types.h"

@@ -1,6 +1,6 @@
 #include "controller/quorum/sealed.h"
 
-#include "base/crc32c.h"
+#include "common/base/crc32c.h"
 
 namespace quorum {
 

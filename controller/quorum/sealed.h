@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/endian.h"
-#include "base/status.h"
+#include "common/base/endian.h"
+#include "common/base/status.h"
 #include "storage/encoding.h"
 
 namespace quorum {

@@ -3,7 +3,7 @@
 #include <utility>
 #include <variant>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "controller/quorum/wire.h"
 
 namespace quorum {

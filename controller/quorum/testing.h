@@ -5,11 +5,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
+#include "common/base/check.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 #include "controller/quorum/chunks.h"
 #include "controller/quorum/log_store.h"
-#include "metadata/delta.h"
-#include "metadata/records.h"
 #include "proto/metadata.pb.h"
 #include "storage/store/memory_store.h"
 

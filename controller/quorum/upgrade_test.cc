@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/metadata/snapshot.h"
 #include "controller/quorum/rows.h"
 #include "controller/quorum/sealed.h"
 #include "controller/quorum/testing.h"
-#include "metadata/snapshot.h"
 
 namespace quorum {
 namespace {

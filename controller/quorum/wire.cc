@@ -6,8 +6,8 @@
 #include <utility>
 #include <variant>
 
-#include "base/check.h"
-#include "base/protobuf.h"
+#include "common/base/check.h"
+#include "common/base/protobuf.h"
 #include "controller/raft/configuration_format.h"
 #include "controller/wire/features.h"
 #include "controller/wire/ids.h"

@@ -5,10 +5,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
+#include "common/io/transport/protocol.h"
+#include "common/metadata/features.h"
 #include "controller/raft/message.h"
-#include "io/transport/protocol.h"
-#include "metadata/features.h"
 
 namespace moldau::raft::v1 {
 class Batch;

@@ -6,7 +6,7 @@
 #include <utility>
 #include <variant>
 
-#include "base/crc32c.h"
+#include "common/base/crc32c.h"
 #include "proto/raft.pb.h"
 
 namespace quorum {

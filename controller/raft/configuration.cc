@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "base/bytes.h"
-#include "base/varint.h"
+#include "common/base/bytes.h"
+#include "common/base/varint.h"
 #include "controller/raft/configuration_format.h"
 
 namespace raft {

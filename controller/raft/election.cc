@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "controller/raft/quorum.h"
 #include "controller/raft/raft.h"
 

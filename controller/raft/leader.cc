@@ -1,7 +1,7 @@
 #include <algorithm>
 
-#include "base/check.h"
-#include "base/crc32c.h"
+#include "common/base/check.h"
+#include "common/base/crc32c.h"
 #include "controller/raft/quorum.h"
 #include "controller/raft/raft.h"
 

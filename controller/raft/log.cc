@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "controller/raft/configuration_format.h"
 
 namespace raft {

@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "controller/raft/configuration.h"
 #include "controller/raft/message.h"
 #include "controller/raft/storage.h"

@@ -5,7 +5,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "controller/raft/configuration.h"
 #include "controller/raft/types.h"
 

@@ -2,7 +2,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "controller/raft/log.h"
 #include "controller/raft/storage.h"
 

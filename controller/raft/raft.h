@@ -6,9 +6,9 @@
 #include <variant>
 #include <vector>
 
-#include "base/expected.h"
-#include "base/pace.h"
-#include "base/status.h"
+#include "common/base/expected.h"
+#include "common/base/pace.h"
+#include "common/base/status.h"
 #include "controller/raft/configuration.h"
 #include "controller/raft/log.h"
 #include "controller/raft/message.h"

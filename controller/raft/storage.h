@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "controller/raft/message.h"
 
 namespace raft {

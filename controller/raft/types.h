@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "base/uuid.h"
+#include "common/base/uuid.h"
 
 namespace raft {
 

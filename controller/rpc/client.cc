@@ -4,8 +4,8 @@
 
 #include <utility>
 
+#include "common/io/transport/convert.h"
 #include "controller/rpc/wire.h"
-#include "io/transport/convert.h"
 
 namespace controller::rpc {
 

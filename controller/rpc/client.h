@@ -5,11 +5,11 @@
 #include <string>
 #include <utility>
 
-#include "base/function.h"
-#include "base/status.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/io/transport/caller.h"
 #include "controller/rpc/messages.h"
-#include "io/shard.h"
-#include "io/transport/caller.h"
 
 namespace controller::rpc {
 

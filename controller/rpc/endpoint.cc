@@ -7,10 +7,10 @@
 #include <string>
 #include <utility>
 
-#include "base/check.h"
+#include "common/base/check.h"
+#include "common/io/transport/call_tracker.h"
+#include "common/io/transport/convert.h"
 #include "controller/rpc/wire.h"
-#include "io/transport/call_tracker.h"
-#include "io/transport/convert.h"
 #include "proto/controller.grpc.pb.h"
 
 namespace controller::rpc {

@@ -5,10 +5,10 @@
 #include <memory>
 #include <set>
 
-#include "base/function.h"
-#include "base/status.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
 #include "controller/rpc/messages.h"
-#include "io/shard.h"
 
 namespace grpc {
 class Service;

@@ -4,11 +4,11 @@
 #include <optional>
 #include <string>
 
-#include "base/ids.h"
+#include "common/base/ids.h"
+#include "common/metadata/features.h"
 #include "controller/decisions/requester.h"
 #include "controller/raft/recovery.h"
 #include "controller/raft/types.h"
-#include "metadata/features.h"
 
 /// What nodes ask of each other apart from Raft's own messages: see proto/controller.proto.
 namespace controller::rpc {

@@ -3,8 +3,8 @@
 #include <atomic>
 #include <thread>
 
+#include "common/io/silent_port.h"
 #include "controller/rpc/fixture.h"
-#include "io/silent_port.h"
 
 namespace controller::rpc {
 namespace {

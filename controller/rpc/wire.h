@@ -2,7 +2,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "controller/rpc/messages.h"
 
 /// The messages of proto/controller.proto as bytes.

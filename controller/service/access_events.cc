@@ -4,10 +4,10 @@
 #include <utility>
 #include <vector>
 
-#include "kafka/printable.h"
-#include "metadata/delegation_token.h"
-#include "metadata/records.h"
-#include "metadata/scram_user.h"
+#include "common/kafka/printable.h"
+#include "common/metadata/delegation_token.h"
+#include "common/metadata/records.h"
+#include "common/metadata/scram_user.h"
 #include "spdlog/fmt/fmt.h"
 #include "spdlog/fmt/ranges.h"
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <type_traits>
 
-#include "base/bytes.h"
+#include "common/base/bytes.h"
 #include "controller/decisions/mutation_quotas.h"
 #include "controller/service/authorization.h"
 #include "controller/service/core.h"

@@ -5,12 +5,12 @@
 #include <string_view>
 #include <utility>
 
-#include "base/status.h"
+#include "common/base/status.h"
+#include "common/kafka/api.h"
+#include "common/kafka/errors.h"
 #include "controller/decisions/requester.h"
 #include "controller/service/requests.h"
 #include "controller/service/service.h"
-#include "kafka/api.h"
-#include "kafka/errors.h"
 
 namespace controller {
 

@@ -1,8 +1,8 @@
 #include "controller/service/authorization.h"
 
-#include "config/group_options.h"
+#include "common/config/group_options.h"
+#include "common/kafka/printable.h"
 #include "controller/service/denial.h"
-#include "kafka/printable.h"
 
 namespace controller {
 

@@ -6,12 +6,12 @@
 #include <string_view>
 #include <vector>
 
+#include "common/kafka/rights.h"
+#include "common/metadata/image.h"
+#include "common/security/rights/authorizer.h"
 #include "controller/decisions/requester.h"
 #include "controller/service/refusals.h"
 #include "controller/service/requests.h"
-#include "kafka/rights.h"
-#include "metadata/image.h"
-#include "security/rights/authorizer.h"
 
 /// Authorization of requests to the controller. The broker checks a request before forwarding it,
 /// and the active controller checks it again against the state that it decides on. See decision 31.

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/metadata/features.h"
 #include "controller/balancer/actions.h"
 #include "controller/balancer/settings.h"
 #include "controller/service/core.h"
 #include "controller/service/decide.h"
-#include "metadata/features.h"
 #include "spdlog/spdlog.h"
 
 namespace controller {

@@ -2,11 +2,11 @@
 #include <memory>
 #include <optional>
 
+#include "common/io/shard.h"
 #include "controller/balancer/loads.h"
 #include "controller/balancer/plan.h"
 #include "controller/balancer/planner.h"
 #include "controller/service/service.h"
-#include "io/shard.h"
 
 namespace controller {
 

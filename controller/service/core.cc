@@ -1,7 +1,9 @@
 #include "controller/service/core.h"
 
 #include "absl/random/random.h"
-#include "base/check.h"
+#include "common/base/check.h"
+#include "common/metadata/records.h"
+#include "common/security/identity/scram.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/reassignments.h"
@@ -10,8 +12,6 @@
 #include "controller/decisions/tokens.h"
 #include "controller/raft/node_options.h"
 #include "controller/service/access_events.h"
-#include "metadata/records.h"
-#include "security/identity/scram.h"
 #include "spdlog/spdlog.h"
 
 namespace controller {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "common/io/shard.h"
 #include "controller/decisions/clocks.h"
 #include "controller/decisions/decision.h"
 #include "controller/decisions/link_progress.h"
@@ -16,7 +17,6 @@
 #include "controller/service/events.h"
 #include "controller/service/service.h"
 #include "controller/service/voters.h"
-#include "io/shard.h"
 
 namespace controller {
 

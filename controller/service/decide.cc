@@ -1,6 +1,8 @@
 #include "controller/service/decide.h"
 
-#include "config/balancer_options.h"
+#include "common/config/balancer_options.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/records.h"
 #include "controller/balancer/guards.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/configs.h"
@@ -17,8 +19,6 @@
 #include "controller/decisions/topics.h"
 #include "controller/service/overview.h"
 #include "controller/service/refusals.h"
-#include "metadata/broker_flags.h"
-#include "metadata/records.h"
 #include "spdlog/spdlog.h"
 
 namespace controller {

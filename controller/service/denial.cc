@@ -5,8 +5,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
-#include "base/utf8.h"
-#include "kafka/printable.h"
+#include "common/base/utf8.h"
+#include "common/kafka/printable.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace controller {

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "kafka/errors.h"
-#include "kafka/rights.h"
-#include "security/rights/authorizer.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/rights.h"
+#include "common/security/rights/authorizer.h"
 
 /// The wording of authorization decisions, shared by brokers, controllers and `moldau acl`.
 namespace controller {

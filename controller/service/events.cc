@@ -1,13 +1,13 @@
 #include "controller/service/events.h"
 
-#include "base/broker_list.h"
-#include "config/shared_options.h"
-#include "config/unenforced_limits.h"
+#include "common/base/broker_list.h"
+#include "common/config/shared_options.h"
+#include "common/config/unenforced_limits.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/partition_state.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/shared_defaults.h"
 #include "controller/service/link_events.h"
-#include "metadata/broker_flags.h"
-#include "metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace controller {

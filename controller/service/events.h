@@ -2,8 +2,8 @@
 #include <string>
 #include <vector>
 
+#include "common/metadata/delta.h"
 #include "controller/raft/configuration.h"
-#include "metadata/delta.h"
 
 namespace controller {
 

@@ -1,6 +1,6 @@
 #include "controller/service/link_events.h"
 
-#include "metadata/link.h"
+#include "common/metadata/link.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace controller {

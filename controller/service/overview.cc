@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <set>
 
-#include "config/shared_options.h"
+#include "common/config/shared_options.h"
+#include "common/io/trusted_clock.h"
+#include "common/metadata/internal_topics.h"
+#include "common/metadata/partition_state.h"
 #include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/shared_defaults.h"
 #include "controller/service/decide.h"
-#include "io/trusted_clock.h"
-#include "metadata/internal_topics.h"
-#include "metadata/partition_state.h"
 
 namespace controller {
 

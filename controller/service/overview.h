@@ -1,6 +1,6 @@
 #pragma once
+#include "common/kafka/messages/overview.h"
 #include "controller/service/core.h"
-#include "kafka/messages/overview.h"
 
 namespace controller {
 

@@ -1,9 +1,9 @@
 // Requests about the quorum itself.
 #include <charconv>
 
+#include "common/io/shard.h"
 #include "controller/service/decide.h"
 #include "controller/service/refusals.h"
-#include "io/shard.h"
 
 namespace controller {
 

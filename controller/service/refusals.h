@@ -2,8 +2,8 @@
 #include <set>
 #include <string>
 
+#include "common/kafka/errors.h"
 #include "controller/service/requests.h"
-#include "kafka/errors.h"
 
 /// The response to a request that was not decided: the error in every place that has one.
 namespace controller {

@@ -7,20 +7,20 @@
 #include <set>
 #include <string>
 
-#include "base/function.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
+#include "common/base/function.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/kafka/api.h"
+#include "common/kafka/errors.h"
+#include "common/kafka/messages/balance.h"
+#include "common/kafka/wire.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/features.h"
+#include "common/metadata/image.h"
+#include "common/security/rights/authorizer.h"
 #include "controller/decisions/requester.h"
 #include "controller/quorum/quorum.h"
-#include "kafka/api.h"
-#include "kafka/errors.h"
-#include "kafka/messages/balance.h"
-#include "kafka/wire.h"
-#include "metadata/delta.h"
-#include "metadata/features.h"
-#include "metadata/image.h"
-#include "security/rights/authorizer.h"
 
 namespace controller {
 

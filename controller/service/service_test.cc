@@ -11,11 +11,11 @@
 #include <thread>
 #include <vector>
 
-#include "base/bytes.h"
+#include "common/base/bytes.h"
+#include "common/io/run_on.h"
+#include "common/metadata/scram_user.h"
+#include "common/metadata/snapshot.h"
 #include "controller/service/testing.h"
-#include "io/run_on.h"
-#include "metadata/scram_user.h"
-#include "metadata/snapshot.h"
 #include "storage/store/memory_store.h"
 
 namespace controller {

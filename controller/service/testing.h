@@ -3,14 +3,14 @@
 #include <string>
 #include <utility>
 
-#include "base/check.h"
+#include "common/base/check.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
 #include "controller/decisions/features.h"
 #include "controller/quorum/log_store.h"
 #include "controller/service/any_request.h"
 #include "controller/service/requests.h"
 #include "controller/service/service.h"
-#include "metadata/delta.h"
-#include "metadata/records.h"
 #include "proto/metadata.pb.h"
 
 namespace controller {

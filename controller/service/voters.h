@@ -3,8 +3,8 @@
 #include <set>
 #include <string>
 
-#include "base/function.h"
-#include "base/status.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
 #include "controller/service/service.h"
 
 namespace controller {

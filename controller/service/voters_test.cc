@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/io/fake_shards.h"
+#include "common/kafka/messages/remove_raft_voter.h"
+#include "common/kafka/messages/unregister_controller.h"
 #include "controller/service/testing.h"
-#include "io/fake_shards.h"
-#include "kafka/messages/remove_raft_voter.h"
-#include "kafka/messages/unregister_controller.h"
 #include "storage/store/memory_store.h"
 
 namespace controller {

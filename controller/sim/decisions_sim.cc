@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
-#include "config/broker_options.h"
+#include "common/config/broker_options.h"
+#include "common/metadata/drained.h"
+#include "common/metadata/records.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/features.h"
@@ -11,8 +13,6 @@
 #include "controller/decisions/rebalance.h"
 #include "controller/decisions/security.h"
 #include "controller/decisions/topics.h"
-#include "metadata/drained.h"
-#include "metadata/records.h"
 
 namespace controller {
 

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "common/kafka/messages/alter_partition.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/controller.h"
 #include "controller/decisions/elections.h"
-#include "kafka/messages/alter_partition.h"
 
 namespace controller {
 

@@ -1,14 +1,14 @@
 #include <algorithm>
 
-#include "base/sim/exemption.h"
+#include "common/base/sim/exemption.h"
+#include "common/metadata/drained.h"
+#include "common/metadata/records.h"
+#include "common/security/rights/acls.h"
+#include "common/security/rights/quotas.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/testing.h"
 #include "controller/sim/decisions_sim.h"
-#include "metadata/drained.h"
-#include "metadata/records.h"
-#include "security/rights/acls.h"
-#include "security/rights/quotas.h"
 
 namespace controller {
 

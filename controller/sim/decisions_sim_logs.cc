@@ -1,10 +1,10 @@
 // Elections by logs and topics that can be undeleted, which need the newest metadata.version.
+#include "common/metadata/deleted_topic.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/deleted_topics.h"
 #include "controller/decisions/log_reports.h"
 #include "controller/decisions/topics.h"
 #include "controller/sim/decisions_sim.h"
-#include "metadata/deleted_topic.h"
 
 namespace controller {
 

@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <string>
 
-#include "base/sim/seed_tests.h"
+#include "common/base/sim/seed_tests.h"
 #include "controller/sim/decisions_sim.h"
 
 namespace controller {

@@ -2,10 +2,10 @@
 
 #include <sstream>
 
+#include "common/metadata/records.h"
 #include "controller/decisions/decision.h"
 #include "controller/decisions/testing.h"
 #include "controller/service/testing.h"
-#include "metadata/records.h"
 
 namespace controller {
 

@@ -2,7 +2,7 @@
 // Replay: `controller_sim --seeds 4711..4711`.
 #include <gtest/gtest.h>
 
-#include "base/sim/seed_tests.h"
+#include "common/base/sim/seed_tests.h"
 #include "controller/sim/service_sim.h"
 
 namespace controller {

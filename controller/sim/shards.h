@@ -3,8 +3,8 @@
 #include <memory>
 #include <vector>
 
-#include "base/check.h"
-#include "io/shard.h"
+#include "common/base/check.h"
+#include "common/io/shard.h"
 
 namespace controller {
 

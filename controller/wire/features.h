@@ -1,6 +1,6 @@
 #pragma once
-#include "base/status.h"
-#include "metadata/features.h"
+#include "common/base/status.h"
+#include "common/metadata/features.h"
 
 namespace google::protobuf {
 template <class T>

@@ -2,9 +2,9 @@
 
     python3 -m moldau.lab producer|consumer|member BROKERS CA IDENTITY GROUP TOPICS TOPIC:PARTITION...
 
-Standard input is a socket to the lab (lab/load/python.cc). Each line is a request, and the response is any number of
-lines and then `end`. P is an index into the partitions of the arguments; keys and values are in hex, or `-` for none.
-TOPICS are those of the group, with commas between them.
+Standard input is a socket to the lab (cli/lab/load/python.cc). Each line is a request, and the response is any number
+of lines and then `end`. P is an index into the partitions of the arguments; keys and values are in hex, or `-` for
+none. TOPICS are those of the group, with commas between them.
 
     start                   no lines
     send ID P KEY VALUE     no response; later `acknowledged ID OFFSET`, `refused ID CODE` or `in-doubt ID CODE`

@@ -1,7 +1,7 @@
 // When a planned change of the leader may take effect without losing a record.
 #include <algorithm>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
 #include "replication/replica/replica.h"
 
 namespace replica {

@@ -1,7 +1,7 @@
 // The leader's part: whether it is cut off from its followers.
 #include <algorithm>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
 #include "replication/replica/replica.h"
 
 namespace replica {

@@ -1,7 +1,7 @@
 // The leader's part: who follows how far, and what is committed by that.
 #include <algorithm>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "replication/replica/replica.h"
 #include "storage/cleaner/purged.h"
 

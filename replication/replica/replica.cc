@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "base/check.h"
-#include "base/contains.h"
+#include "common/base/check.h"
+#include "common/base/contains.h"
 
 namespace replica {
 

@@ -5,10 +5,10 @@
 #include <variant>
 #include <vector>
 
-#include "base/backoff.h"
-#include "base/pace.h"
-#include "base/probation.h"
-#include "metadata/log_report.h"
+#include "common/base/backoff.h"
+#include "common/base/pace.h"
+#include "common/base/probation.h"
+#include "common/metadata/log_report.h"
 #include "replication/replica/local_log.h"
 #include "replication/replica/message.h"
 #include "replication/replica/types.h"

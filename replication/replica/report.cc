@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
 #include "replication/replica/replica.h"
 
 namespace replica {

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/tier.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/tier.h"
+#include "common/base/time.h"
 
 namespace replica {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "base/function.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
 #include "replication/set_aside/files.h"
 
 namespace replication::set_aside {

@@ -7,11 +7,11 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "io/disk.h"
-#include "kafka/records/batch.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/io/disk.h"
+#include "common/kafka/records/batch.h"
 
 /// Records that a follower had to truncate although they may have been acknowledged. Each
 /// truncation leaves one file: a header, then the batches (docs/storage-format.md).

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
-#include "io/memory_disk.h"
+#include "common/io/memory_disk.h"
 
 namespace replication::set_aside {
 namespace {

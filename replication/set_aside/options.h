@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "base/ids.h"
+#include "common/base/ids.h"
 
 namespace replication::set_aside {
 

@@ -1,8 +1,8 @@
 #pragma once
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/status.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
 
 namespace grpc {
 class ByteBuffer;

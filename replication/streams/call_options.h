@@ -1,7 +1,7 @@
 #pragma once
 #include <cstddef>
 
-#include "io/transport/direct/call.h"
+#include "common/io/transport/direct/call.h"
 #include "replication/streams/options.h"
 #include "replication/streams/wire.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "kafka/records/batch.h"
+#include "common/kafka/records/batch.h"
 
 namespace replication::streams {
 

@@ -5,10 +5,10 @@
 #include <optional>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "kafka/records/batch_bytes.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/kafka/records/batch_bytes.h"
 #include "storage/log.h"
 
 namespace replication::streams {

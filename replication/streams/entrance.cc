@@ -8,9 +8,9 @@
 #include <string>
 #include <utility>
 
-#include "io/transport/convert.h"
-#include "io/transport/direct/shard_hint.h"
-#include "io/transport/write_turn.h"
+#include "common/io/transport/convert.h"
+#include "common/io/transport/direct/shard_hint.h"
+#include "common/io/transport/write_turn.h"
 #include "proto/replication.grpc.pb.h"
 #include "replication/streams/buffers.h"
 #include "replication/streams/follower_call.h"

@@ -2,8 +2,8 @@
 #include <memory>
 #include <vector>
 
-#include "io/shard.h"
-#include "io/transport/call_tracker.h"
+#include "common/io/shard.h"
+#include "common/io/transport/call_tracker.h"
 #include "replication/streams/followers.h"
 
 namespace grpc {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/text_slice.h"
+#include "common/base/text_slice.h"
 #include "replication/disk_read.h"
 #include "spdlog/spdlog.h"
 

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/bytes.h"
-#include "base/function.h"
-#include "io/shard.h"
+#include "common/base/bytes.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
 #include "replication/partitions.h"
 #include "replication/streams/chunks.h"
 #include "replication/streams/quotas.h"

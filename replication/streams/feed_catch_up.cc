@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
 #include "replication/disk_read.h"
 #include "replication/streams/feed.h"
 

@@ -4,9 +4,9 @@
 
 #include <functional>
 
-#include "io/cold_disk.h"
-#include "io/fake_shards.h"
-#include "kafka/records/markers.h"
+#include "common/io/cold_disk.h"
+#include "common/io/fake_shards.h"
+#include "common/kafka/records/markers.h"
 #include "replication/streams/follower_stream.h"
 #include "replication/streams/followers.h"
 #include "replication/streams/test_broker.h"

@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "base/text_slice.h"
-#include "io/transport/direct/call.h"
+#include "common/base/text_slice.h"
+#include "common/io/transport/direct/call.h"
 #include "replication/streams/call_options.h"
 #include "replication/streams/wire.h"
 

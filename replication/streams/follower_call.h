@@ -2,11 +2,11 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/status.h"
-#include "io/shard.h"
-#include "io/transport/call_tracker.h"
-#include "io/transport/direct/service.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/io/transport/call_tracker.h"
+#include "common/io/transport/direct/service.h"
 #include "replication/streams/follower_stream.h"
 #include "replication/streams/followers.h"
 

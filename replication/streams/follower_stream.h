@@ -3,8 +3,8 @@
 #include <memory>
 
 #include "absl/container/flat_hash_set.h"
-#include "base/status.h"
-#include "io/shard.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
 #include "replication/streams/feed.h"
 #include "replication/streams/wire.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "kafka/records/batch.h"
+#include "common/kafka/records/batch.h"
 #include "replication/streams/follower_stream.h"
 
 namespace replication::streams {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "kafka/records/batch_bytes.h"
+#include "common/base/ids.h"
+#include "common/kafka/records/batch_bytes.h"
 #include "replication/streams/feed.h"
 #include "replication/streams/options.h"
 

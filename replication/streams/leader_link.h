@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/function.h"
-#include "base/status.h"
-#include "io/shard.h"
-#include "io/transport/reconnecting_stream.h"
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/io/shard.h"
+#include "common/io/transport/reconnecting_stream.h"
 #include "replication/streams/options.h"
 #include "replication/streams/outbox.h"
 #include "replication/streams/wire.h"

@@ -6,7 +6,7 @@
 #include <future>
 #include <mutex>
 
-#include "io/transport/convert.h"
+#include "common/io/transport/convert.h"
 #include "proto/replication.grpc.pb.h"
 #include "replication/streams/test_broker.h"
 

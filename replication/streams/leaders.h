@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/ids.h"
-#include "io/shard.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
 #include "replication/partitions.h"
 #include "replication/streams/leader_link.h"
 #include "replication/streams/options.h"

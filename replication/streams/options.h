@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "base/ids.h"
+#include "common/base/ids.h"
 #include "replication/streams/feed.h"
 
 namespace transport {

@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "base/ids.h"
+#include "common/base/ids.h"
 
 namespace replication::streams {
 

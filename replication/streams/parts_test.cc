@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
-#include "io/memory_disk.h"
-#include "kafka/records/builder.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/builder.h"
 #include "replication/streams/chunks.h"
 #include "replication/streams/outbox.h"
 

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/ids.h"
-#include "base/throttle.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/throttle.h"
+#include "common/base/time.h"
 
 namespace replication::streams {
 

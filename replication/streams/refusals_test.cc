@@ -5,8 +5,8 @@
 
 #include <future>
 
-#include "io/transport/convert.h"
-#include "io/transport/direct/call.h"
+#include "common/io/transport/convert.h"
+#include "common/io/transport/direct/call.h"
 #include "proto/replication.grpc.pb.h"
 #include "replication/streams/test_broker.h"
 

@@ -4,7 +4,7 @@
 #include <future>
 #include <set>
 
-#include "base/logged_text.h"
+#include "common/base/logged_text.h"
 #include "replication/streams/outage_log.h"
 #include "replication/streams/route.h"
 #include "replication/streams/test_broker.h"

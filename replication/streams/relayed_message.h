@@ -3,7 +3,7 @@
 #include <map>
 #include <vector>
 
-#include "base/bytes.h"
+#include "common/base/bytes.h"
 #include "replication/streams/wire.h"
 
 namespace replication::streams {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <numeric>
 
-#include "base/ids.h"
+#include "common/base/ids.h"
 #include "replication/partitions.h"
 
 namespace replication::streams {

@@ -5,9 +5,9 @@
 #include <cstring>
 #include <string_view>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/protobuf.h"
+#include "common/base/bytes.h"
+#include "common/base/check.h"
+#include "common/base/protobuf.h"
 
 namespace replication::streams {
 

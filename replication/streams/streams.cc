@@ -5,8 +5,8 @@
 #include <utility>
 #include <variant>
 
-#include "base/check.h"
-#include "io/run_on.h"
+#include "common/base/check.h"
+#include "common/io/run_on.h"
 #include "replication/streams/entrance.h"
 #include "replication/streams/followers.h"
 #include "replication/streams/leaders.h"

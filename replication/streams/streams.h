@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "io/shard.h"
-#include "io/transport/call_tracker.h"
+#include "common/base/ids.h"
+#include "common/io/shard.h"
+#include "common/io/transport/call_tracker.h"
 #include "replication/exchange.h"
 #include "replication/partitions.h"
 #include "replication/streams/options.h"

@@ -13,8 +13,8 @@
 #include <filesystem>
 #include <future>
 
-#include "io/posix_disk.h"
-#include "io/transport/channel.h"
+#include "common/io/posix_disk.h"
+#include "common/io/transport/channel.h"
 #include "proto/replication.grpc.pb.h"
 #include "replication/streams/chunks.h"
 #include "replication/streams/test_broker.h"

@@ -4,8 +4,8 @@
 
 #include <atomic>
 
-#include "io/silent_port.h"
-#include "io/transport/fixture.h"
+#include "common/io/silent_port.h"
+#include "common/io/transport/fixture.h"
 #include "replication/streams/quotas.h"
 #include "replication/streams/test_broker.h"
 

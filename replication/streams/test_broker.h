@@ -11,11 +11,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
-#include "io/memory_disk.h"
-#include "io/run_on.h"
-#include "io/transport/server.h"
-#include "kafka/records/builder.h"
+#include "common/base/check.h"
+#include "common/io/memory_disk.h"
+#include "common/io/run_on.h"
+#include "common/io/transport/server.h"
+#include "common/kafka/records/builder.h"
 #include "replication/partitions.h"
 #include "replication/streams/streams.h"
 #include "storage/store/memory_store.h"

@@ -6,7 +6,7 @@
 #include <climits>
 #include <variant>
 
-#include "base/protobuf.h"
+#include "common/base/protobuf.h"
 #include "proto/replication.pb.h"
 #include "replication/streams/short_message.h"
 

@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "io/transport/protocol.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/io/transport/protocol.h"
 #include "replication/replica/message.h"
 
 /// How brokers speak about partitions that they share: see proto/replication.proto.

@@ -2,9 +2,9 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "kafka/records/batch.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/kafka/records/batch.h"
 #include "storage/aborted.h"
 
 namespace storage::cleaner {

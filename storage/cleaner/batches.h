@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "kafka/records/builder.h"
-#include "kafka/records/markers.h"
+#include "common/kafka/records/builder.h"
+#include "common/kafka/records/markers.h"
 
 /// Batches for tests of compaction.
 namespace storage::cleaner {

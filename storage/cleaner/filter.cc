@@ -4,9 +4,9 @@
 #include <array>
 #include <span>
 
-#include "base/check.h"
-#include "base/endian.h"
-#include "base/varint.h"
+#include "common/base/check.h"
+#include "common/base/endian.h"
+#include "common/base/varint.h"
 
 namespace storage::cleaner {
 

@@ -6,13 +6,13 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "base/status.h"
-#include "base/time.h"
-#include "kafka/records/batch.h"
-#include "kafka/records/compression.h"
-#include "kafka/records/records.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/kafka/records/batch.h"
+#include "common/kafka/records/compression.h"
+#include "common/kafka/records/records.h"
 #include "storage/cleaner/key_map.h"
 
 namespace storage::cleaner {

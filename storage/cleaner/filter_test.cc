@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "kafka/records/samples.h"
+#include "common/kafka/records/samples.h"
 #include "storage/cleaner/batches.h"
 
 namespace storage::cleaner {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "base/endian.h"
+#include "common/base/endian.h"
 
 namespace storage::cleaner {
 

@@ -2,9 +2,9 @@
 #include <array>
 #include <optional>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "kafka/records/batch.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/kafka/records/batch.h"
 
 namespace storage::cleaner {
 

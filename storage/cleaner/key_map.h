@@ -5,9 +5,9 @@
 #include <memory>
 #include <optional>
 
-#include "base/bytes.h"
-#include "base/ids.h"
-#include "io/heap.h"
+#include "common/base/bytes.h"
+#include "common/base/ids.h"
+#include "common/io/heap.h"
 
 namespace storage::cleaner {
 

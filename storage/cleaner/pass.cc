@@ -4,7 +4,7 @@
 #include <array>
 #include <span>
 
-#include "kafka/records/records.h"
+#include "common/kafka/records/records.h"
 #include "storage/cleaner/writer.h"
 
 namespace storage::cleaner {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/status.h"
-#include "io/disk.h"
+#include "common/base/status.h"
+#include "common/io/disk.h"
 #include "storage/aborted.h"
 #include "storage/cleaner/aborts.h"
 #include "storage/cleaner/filter.h"

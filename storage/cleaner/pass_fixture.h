@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "io/memory_disk.h"
-#include "kafka/records/records.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/records.h"
 #include "storage/cleaner/batches.h"
 #include "storage/cleaner/cleanable_log.h"
 #include "storage/scrub.h"

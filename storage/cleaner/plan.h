@@ -5,8 +5,8 @@
 #include <span>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
 
 /// Decides which part of a log to compact, and when. Pure. The *clean* part is what earlier passes
 /// have covered, and the *dirty* part is the rest.

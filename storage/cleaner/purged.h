@@ -1,7 +1,7 @@
 #pragma once
 #include <algorithm>
 
-#include "base/ids.h"
+#include "common/base/ids.h"
 
 namespace storage::cleaner {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "kafka/records/markers.h"
+#include "common/kafka/records/markers.h"
 
 namespace storage::cleaner {
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "base/status.h"
-#include "kafka/records/batch.h"
+#include "common/base/status.h"
+#include "common/kafka/records/batch.h"
 #include "storage/aborted.h"
 #include "storage/producers.h"
 #include "storage/segment_walk.h"

@@ -2,8 +2,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/ids.h"
-#include "base/time.h"
+#include "common/base/ids.h"
+#include "common/base/time.h"
 
 namespace storage::cleaner {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "base/check.h"
-#include "io/disk_view.h"
+#include "common/base/check.h"
+#include "common/io/disk_view.h"
 #include "storage/cleaner/cleanable_log.h"
 
 namespace storage::cleaner {

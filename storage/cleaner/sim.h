@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "io/memory_disk.h"
+#include "common/io/memory_disk.h"
 #include "storage/cleaner/pass.h"
 #include "storage/cleaner/sim_workload.h"
 #include "storage/cleaner/table_reader.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "storage/cleaner/cleanable_log.h"
 #include "storage/cleaner/purged.h"
 #include "storage/cleaner/table_reader.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "io/memory_disk.h"
+#include "common/io/memory_disk.h"
 #include "storage/cleaner/sim_workload.h"
 #include "storage/store/memory_store.h"
 

@@ -5,7 +5,7 @@
 
 #include <cstdio>
 
-#include "base/sim/seed_tests.h"
+#include "common/base/sim/seed_tests.h"
 #include "storage/cleaner/sim.h"
 #include "storage/cleaner/sim_set.h"
 

@@ -1,10 +1,10 @@
 #pragma once
 #include <cstdint>
 
-#include "base/bytes.h"
-#include "base/status.h"
-#include "io/disk.h"
-#include "kafka/records/batch.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
+#include "common/io/disk.h"
+#include "common/kafka/records/batch.h"
 
 namespace storage::cleaner {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
 #include "storage/cleaner/pass.h"
 #include "storage/store/store.h"
 

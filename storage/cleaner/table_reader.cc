@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "kafka/records/markers.h"
+#include "common/kafka/records/markers.h"
 #include "storage/cleaner/filter.h"
 
 namespace storage::cleaner {

@@ -2,8 +2,8 @@
 #include <memory>
 #include <optional>
 
-#include "base/bytes.h"
-#include "base/status.h"
+#include "common/base/bytes.h"
+#include "common/base/status.h"
 #include "storage/cleaner/gap.h"
 #include "storage/cleaner/pass.h"
 #include "storage/cleaner/stream.h"

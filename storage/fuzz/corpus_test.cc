@@ -5,7 +5,7 @@
 #include <iterator>
 #include <string>
 
-#include "base/source_tree.h"
+#include "common/base/source_tree.h"
 #include "storage/fuzz/storage_fuzz.h"
 
 namespace storage {

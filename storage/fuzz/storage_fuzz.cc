@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "io/memory_disk.h"
-#include "kafka/records/builder.h"
+#include "common/base/check.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/builder.h"
 #include "storage/checkpoint.h"
 #include "storage/encoding.h"
 #include "storage/log.h"

@@ -1,7 +1,7 @@
 // Journaled logs on disks that fail, lose power or are damaged.
 #include <functional>
 
-#include "io/disk_view.h"
+#include "common/io/disk_view.h"
 #include "storage/journal/journal_fixture.h"
 
 namespace storage {

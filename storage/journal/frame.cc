@@ -4,10 +4,10 @@
 #include <concepts>
 #include <limits>
 
-#include "base/check.h"
-#include "base/crc32c.h"
-#include "base/endian.h"
-#include "kafka/records/batch.h"
+#include "common/base/check.h"
+#include "common/base/crc32c.h"
+#include "common/base/endian.h"
+#include "common/kafka/records/batch.h"
 #include "storage/encoding.h"
 
 namespace storage::journal {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string>
 
-#include "base/crc32c.h"
-#include "base/endian.h"
+#include "common/base/crc32c.h"
+#include "common/base/endian.h"
 
 namespace storage::journal {
 namespace {

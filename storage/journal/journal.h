@@ -9,8 +9,8 @@
 #include <span>
 #include <string>
 
-#include "base/ids.h"
-#include "io/disk.h"
+#include "common/base/ids.h"
+#include "common/io/disk.h"
 #include "storage/journal/journaled_files.h"
 #include "storage/journal/replay.h"
 #include "storage/journal/space.h"

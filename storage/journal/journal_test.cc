@@ -1,7 +1,7 @@
 // A log whose syncs go to a journal.
 #include "storage/journal/journal.h"
 
-#include "io/disk_view.h"
+#include "common/io/disk_view.h"
 #include "storage/checkpoint.h"
 #include "storage/destroy.h"
 #include "storage/journal/journal_fixture.h"

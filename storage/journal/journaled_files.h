@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "io/disk.h"
+#include "common/io/disk.h"
 
 namespace storage::journal {
 

@@ -1,6 +1,6 @@
 // Journals that are missing or end in damage, and values that imitate frames.
-#include "base/crc32c.h"
-#include "base/endian.h"
+#include "common/base/crc32c.h"
+#include "common/base/endian.h"
 #include "storage/journal/journal_fixture.h"
 
 namespace storage {

@@ -10,7 +10,7 @@
 #include <optional>
 #include <vector>
 
-#include "kafka/records/batch.h"
+#include "common/kafka/records/batch.h"
 #include "storage/checkpoint.h"
 #include "storage/journal/last_frame.h"
 #include "storage/segment.h"

@@ -2,8 +2,8 @@
 #include <functional>
 #include <string>
 
-#include "base/ids.h"
-#include "io/disk.h"
+#include "common/base/ids.h"
+#include "common/io/disk.h"
 #include "storage/journal/space.h"
 #include "storage/store/store.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "io/disk.h"
+#include "common/io/disk.h"
 
 namespace storage::journal {
 

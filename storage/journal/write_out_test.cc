@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "io/disk_view.h"
+#include "common/io/disk_view.h"
 #include "storage/journal/journal_fixture.h"
 
 namespace storage {

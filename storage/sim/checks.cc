@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "kafka/records/builder.h"
+#include "common/kafka/records/builder.h"
 #include "storage/checkpoint.h"
 #include "storage/segment.h"
 #include "storage/sim/log_sim.h"

@@ -1,6 +1,6 @@
 #include "storage/sim/faults.h"
 
-#include "io/disk_view.h"
+#include "common/io/disk_view.h"
 #include "storage/checkpoint.h"
 #include "storage/segment.h"
 

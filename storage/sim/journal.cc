@@ -1,5 +1,5 @@
 // The simulated process's use of its journal, and of whole-disk syncs.
-#include "base/sim/exemption.h"
+#include "common/base/sim/exemption.h"
 #include "storage/sim/log_sim.h"
 
 namespace storage {

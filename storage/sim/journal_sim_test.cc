@@ -11,12 +11,12 @@
 #include <string>
 #include <vector>
 
-#include "base/sim/exemption.h"
-#include "base/sim/seed_tests.h"
-#include "io/deferred_writer.h"
-#include "io/disk_view.h"
-#include "io/fake_shards.h"
-#include "kafka/records/builder.h"
+#include "common/base/sim/exemption.h"
+#include "common/base/sim/seed_tests.h"
+#include "common/io/deferred_writer.h"
+#include "common/io/disk_view.h"
+#include "common/io/fake_shards.h"
+#include "common/kafka/records/builder.h"
 #include "storage/destroy.h"
 #include "storage/journal/testing.h"
 #include "storage/sim/log_sim.h"

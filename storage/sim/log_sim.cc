@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "base/check.h"
-#include "base/sim/exemption.h"
-#include "kafka/records/builder.h"
+#include "common/base/check.h"
+#include "common/base/sim/exemption.h"
+#include "common/kafka/records/builder.h"
 #include "storage/sim/faults.h"
 
 namespace storage {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "io/memory_disk.h"
-#include "kafka/records/markers.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/records/markers.h"
 #include "storage/claims.h"
 #include "storage/journal/testing.h"
 #include "storage/lineage.h"

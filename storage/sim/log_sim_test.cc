@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <string>
 
-#include "base/sim/seed_tests.h"
+#include "common/base/sim/seed_tests.h"
 #include "storage/sim/log_sim.h"
 
 namespace storage {

@@ -1,7 +1,7 @@
 // Transactions in the log's simulation: markers, the last stable offset, aborted transactions.
 #include <algorithm>
 
-#include "kafka/records/markers.h"
+#include "common/kafka/records/markers.h"
 #include "storage/sim/log_sim.h"
 
 namespace storage {

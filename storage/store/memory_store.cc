@@ -2,7 +2,7 @@
 
 #include <random>
 
-#include "base/check.h"
+#include "common/base/check.h"
 
 namespace storage {
 

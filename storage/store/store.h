@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/status.h"
+#include "common/base/status.h"
 
 namespace storage {
 

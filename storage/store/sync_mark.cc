@@ -7,8 +7,8 @@
 #include <cerrno>
 #include <system_error>
 
-#include "base/crc32c.h"
-#include "base/endian.h"
+#include "common/base/crc32c.h"
+#include "common/base/endian.h"
 
 namespace storage {
 

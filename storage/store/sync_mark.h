@@ -5,7 +5,7 @@
 #include <mutex>
 #include <string>
 
-#include "base/status.h"
+#include "common/base/status.h"
 
 namespace storage {
 

@@ -45,7 +45,7 @@ def test_only_glibc_is_loaded_from_the_system(root):
 
 def test_a_key_store_with_legacy_ciphers(root):
     shutil.rmtree(root.path / "usr/lib/x86_64-linux-gnu/ossl-modules", ignore_errors=True)
-    shutil.copy(ROOT / "security/identity/testdata/legacy.p12", root.path / "opt")
+    shutil.copy(ROOT / "common/security/identity/testdata/legacy.p12", root.path / "opt")
     root.run("""
         check() {
             moldau config check --set listeners=SSL://localhost:9092 --set ssl.keystore.type=PKCS12 \\

@@ -10,7 +10,7 @@ function(fuzz_target name library)
     moldau_fuzz(fuzz_${name} SOURCES fuzz_${name}.cc ${arg_SOURCES} DEPS ${arg_DEPS})
     # Every test run replays the corpus, with any compiler.
     moldau_test(fuzz_${name}_test
-        SOURCES fuzz_${name}.cc ${CMAKE_SOURCE_DIR}/kafka/records/fuzz/replay_test.cc
+        SOURCES fuzz_${name}.cc ${CMAKE_SOURCE_DIR}/common/kafka/records/fuzz/replay_test.cc
         DEPS ${library})
     target_compile_definitions(fuzz_${name}_test PRIVATE MOLDAU_CORPUS="tests/fuzz/corpus/${name}")
 endfunction()

@@ -3,10 +3,10 @@
 #include <cstring>
 #include <span>
 
-#include "base/check.h"
 #include "broker/rpc/asks.h"
 #include "broker/rpc/replies.h"
-#include "kafka/records/records.h"
+#include "common/base/check.h"
+#include "common/kafka/records/records.h"
 
 namespace {
 

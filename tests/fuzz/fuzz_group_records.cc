@@ -6,10 +6,10 @@
 #include <span>
 #include <variant>
 
-#include "base/check.h"
-#include "base/endian.h"
-#include "groups/records.h"
-#include "kafka/consumer_protocol.h"
+#include "common/base/check.h"
+#include "common/base/endian.h"
+#include "common/kafka/consumer_protocol.h"
+#include "services/groups/records.h"
 
 namespace {
 

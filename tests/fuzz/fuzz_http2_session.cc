@@ -12,10 +12,10 @@
 #include <variant>
 #include <vector>
 
-#include "base/check.h"
-#include "base/endian.h"
-#include "base/text_slice.h"
-#include "io/transport/direct/session.h"
+#include "common/base/check.h"
+#include "common/base/endian.h"
+#include "common/base/text_slice.h"
+#include "common/io/transport/direct/session.h"
 
 namespace {
 

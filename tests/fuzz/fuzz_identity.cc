@@ -1,8 +1,8 @@
-// Fuzzes the parsers of security/identity/. The first byte selects what the rest is: k a key store,
-// s a SCRAM login, b an OAUTHBEARER login, w a key set and a token, c the claims of a signed token,
-// r mapping rules and a subject, j JAAS text, p a PLAIN login. Newlines separate multiple parts.
-// Input must be rejected with a message or give a consistent result, and no login may succeed
-// without a secret.
+// Fuzzes the parsers of common/security/identity/. The first byte selects what the rest is: k a key
+// store, s a SCRAM login, b an OAUTHBEARER login, w a key set and a token, c the claims of a signed
+// token, r mapping rules and a subject, j JAAS text, p a PLAIN login. Newlines separate multiple
+// parts. Input must be rejected with a message or give a consistent result, and no login may
+// succeed without a secret.
 #include <openssl/bn.h>
 #include <openssl/core_names.h>
 #include <openssl/evp.h>
@@ -14,14 +14,14 @@
 #include <string_view>
 
 #include "absl/strings/escaping.h"
-#include "base/check.h"
-#include "security/identity/bearer.h"
-#include "security/identity/jaas.h"
-#include "security/identity/jwt.h"
-#include "security/identity/keys.h"
-#include "security/identity/plain.h"
-#include "security/identity/principal_rules.h"
-#include "security/identity/scram.h"
+#include "common/base/check.h"
+#include "common/security/identity/bearer.h"
+#include "common/security/identity/jaas.h"
+#include "common/security/identity/jwt.h"
+#include "common/security/identity/keys.h"
+#include "common/security/identity/plain.h"
+#include "common/security/identity/principal_rules.h"
+#include "common/security/identity/scram.h"
 
 namespace {
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
 #include "broker/membership/directories.h"
-#include "config/server_properties.h"
-#include "io/memory_disk.h"
+#include "common/base/check.h"
+#include "common/config/server_properties.h"
+#include "common/io/memory_disk.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const std::string mark = "/data/meta.properties";

@@ -2,10 +2,10 @@
 // round trip through a snapshot. A rejected record changes nothing.
 #include <vector>
 
-#include "base/check.h"
-#include "metadata/delta.h"
-#include "metadata/records.h"
-#include "metadata/snapshot.h"
+#include "common/base/check.h"
+#include "common/metadata/delta.h"
+#include "common/metadata/records.h"
+#include "common/metadata/snapshot.h"
 
 using namespace metadata;
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "base/crc32c.h"
-#include "base/endian.h"
+#include "common/base/check.h"
+#include "common/base/crc32c.h"
+#include "common/base/endian.h"
 #include "controller/quorum/log_store.h"
 #include "storage/store/memory_store.h"
 

@@ -1,10 +1,10 @@
 // Any server.properties is either parsed or rejected with a message.
 #include <string_view>
 
-#include "base/check.h"
-#include "config/migration.h"
-#include "config/server_properties.h"
-#include "config/view.h"
+#include "common/base/check.h"
+#include "common/config/migration.h"
+#include "common/config/server_properties.h"
+#include "common/config/view.h"
 
 using namespace config;
 

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "controller/quorum/wire.h"
 #include "proto/raft.pb.h"
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 
-#include "base/check.h"
-#include "registry/api/api.h"
+#include "common/base/check.h"
+#include "services/registry/api/api.h"
 
 namespace {
 

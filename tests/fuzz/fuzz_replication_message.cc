@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
+#include "common/base/check.h"
 #include "replication/streams/wire.h"
 
 namespace {

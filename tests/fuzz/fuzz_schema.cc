@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <array>
 
-#include "base/check.h"
-#include "base/utf8.h"
-#include "registry/formats/schema.h"
+#include "common/base/check.h"
+#include "common/base/utf8.h"
+#include "services/registry/formats/schema.h"
 
 namespace {
 

@@ -4,8 +4,8 @@
 #include <iostream>
 #include <iterator>
 
-#include "lab/report/json.h"
-#include "lab/report/write.h"
+#include "cli/lab/report/json.h"
+#include "cli/lab/report/write.h"
 
 int main(int, char** argv) {
     const std::string json(std::istreambuf_iterator<char>(std::cin), {});

@@ -3,8 +3,8 @@
 #include <array>
 #include <string_view>
 
-#include "io/cold_disk.h"
-#include "io/posix_disk.h"
+#include "common/io/cold_disk.h"
+#include "common/io/posix_disk.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"
 

@@ -1,6 +1,6 @@
 // Fetches with isolation.level=read_committed.
-#include "kafka/messages/describe_producers.h"
-#include "kafka/messages/list_offsets.h"
+#include "common/kafka/messages/describe_producers.h"
+#include "common/kafka/messages/list_offsets.h"
 #include "tests/node/transactional.h"
 
 namespace tests {

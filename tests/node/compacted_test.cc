@@ -1,6 +1,6 @@
 // Compacted topics as clients see them.
-#include "kafka/messages/delete_records.h"
-#include "kafka/messages/incremental_alter_configs.h"
+#include "common/kafka/messages/delete_records.h"
+#include "common/kafka/messages/incremental_alter_configs.h"
 #include "tests/node/transactional.h"
 
 namespace tests {

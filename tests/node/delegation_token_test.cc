@@ -1,12 +1,12 @@
 // A client creates a delegation token, and others log in with it until it expires.
 #include "absl/strings/escaping.h"
-#include "kafka/messages/create_delegation_token.h"
-#include "kafka/messages/expire_delegation_token.h"
-#include "kafka/messages/metadata.h"
-#include "kafka/messages/renew_delegation_token.h"
-#include "kafka/messages/sasl_authenticate.h"
-#include "kafka/messages/sasl_handshake.h"
-#include "security/identity/scram.h"
+#include "common/kafka/messages/create_delegation_token.h"
+#include "common/kafka/messages/expire_delegation_token.h"
+#include "common/kafka/messages/metadata.h"
+#include "common/kafka/messages/renew_delegation_token.h"
+#include "common/kafka/messages/sasl_authenticate.h"
+#include "common/kafka/messages/sasl_handshake.h"
+#include "common/security/identity/scram.h"
 #include "tests/node/node_fixture.h"
 
 namespace tests {

@@ -3,11 +3,11 @@
 #include <thread>
 
 #include "broker/membership/directories.h"
-#include "io/memory_disk.h"
-#include "kafka/messages/delete_topics.h"
-#include "kafka/messages/describe_log_dirs.h"
-#include "kafka/messages/find_coordinator.h"
-#include "kafka/messages/offset_commit.h"
+#include "common/io/memory_disk.h"
+#include "common/kafka/messages/delete_topics.h"
+#include "common/kafka/messages/describe_log_dirs.h"
+#include "common/kafka/messages/find_coordinator.h"
+#include "common/kafka/messages/offset_commit.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"
 

@@ -1,4 +1,4 @@
-#include "kafka/messages/list_offsets.h"
+#include "common/kafka/messages/list_offsets.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"
 

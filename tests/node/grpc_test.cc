@@ -2,11 +2,11 @@
 
 #include <thread>
 
-#include "io/transport/connection.h"
-#include "kafka/messages/fetch.h"
-#include "kafka/messages/init_producer_id.h"
-#include "kafka/records/batch.h"
-#include "kafka/records/builder.h"
+#include "common/io/transport/connection.h"
+#include "common/kafka/messages/fetch.h"
+#include "common/kafka/messages/init_producer_id.h"
+#include "common/kafka/records/batch.h"
+#include "common/kafka/records/builder.h"
 #include "proto/broker.grpc.pb.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"

@@ -2,11 +2,11 @@
 #include <span>
 #include <thread>
 
-#include "base/endian.h"
-#include "kafka/messages/api_versions.h"
-#include "kafka/messages/metadata.h"
-#include "kafka/messages/sasl_authenticate.h"
-#include "kafka/messages/sasl_handshake.h"
+#include "common/base/endian.h"
+#include "common/kafka/messages/api_versions.h"
+#include "common/kafka/messages/metadata.h"
+#include "common/kafka/messages/sasl_authenticate.h"
+#include "common/kafka/messages/sasl_handshake.h"
 #include "tests/node/node_fixture.h"
 
 namespace tests {

@@ -4,8 +4,8 @@
 #include <future>
 #include <thread>
 
-#include "base/endian.h"
-#include "kafka/records/builder.h"
+#include "common/base/endian.h"
+#include "common/kafka/records/builder.h"
 #include "proto/broker.grpc.pb.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"

@@ -10,12 +10,12 @@
 #include <filesystem>
 #include <system_error>
 
-#include "base/endian.h"
-#include "io/descriptor.h"
-#include "kafka/messages/create_topics.h"
-#include "kafka/records/batch.h"
-#include "kafka/records/builder.h"
-#include "kafka/records/records.h"
+#include "common/base/endian.h"
+#include "common/io/descriptor.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/records/batch.h"
+#include "common/kafka/records/builder.h"
+#include "common/kafka/records/records.h"
 
 namespace tests {
 

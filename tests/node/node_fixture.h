@@ -7,8 +7,8 @@
 
 #include "broker/node/node.h"
 #include "cli/client/socket.h"
-#include "io/disk.h"
-#include "kafka/header.h"
+#include "common/io/disk.h"
+#include "common/kafka/header.h"
 
 namespace tests {
 

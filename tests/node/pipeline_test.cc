@@ -1,6 +1,6 @@
 // Many requests in work on one connection.
-#include "kafka/messages/api_versions.h"
-#include "kafka/messages/metadata.h"
+#include "common/kafka/messages/api_versions.h"
+#include "common/kafka/messages/metadata.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"
 

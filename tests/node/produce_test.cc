@@ -1,8 +1,8 @@
-#include "kafka/messages/delete_records.h"
-#include "kafka/messages/init_producer_id.h"
-#include "kafka/messages/list_offsets.h"
-#include "kafka/records/batch.h"
-#include "kafka/records/builder.h"
+#include "common/kafka/messages/delete_records.h"
+#include "common/kafka/messages/init_producer_id.h"
+#include "common/kafka/messages/list_offsets.h"
+#include "common/kafka/records/batch.h"
+#include "common/kafka/records/builder.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"
 

@@ -3,7 +3,7 @@
 
 #include "broker/peers/forwarder.h"
 #include "broker/requests/tunnel.h"
-#include "io/run_on.h"
+#include "common/io/run_on.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"
 

@@ -1,6 +1,6 @@
 #pragma once
-#include "kafka/messages/fetch.h"
-#include "kafka/messages/produce.h"
+#include "common/kafka/messages/fetch.h"
+#include "common/kafka/messages/produce.h"
 
 namespace tests {
 

@@ -1,14 +1,14 @@
 // Users, ACLs and quotas, set and described by a client.
 #include <algorithm>
 
-#include "kafka/messages/alter_client_quotas.h"
-#include "kafka/messages/alter_user_scram_credentials.h"
-#include "kafka/messages/create_acls.h"
-#include "kafka/messages/create_topics.h"
-#include "kafka/messages/delete_acls.h"
-#include "kafka/messages/describe_acls.h"
-#include "kafka/messages/describe_client_quotas.h"
-#include "kafka/messages/describe_user_scram_credentials.h"
+#include "common/kafka/messages/alter_client_quotas.h"
+#include "common/kafka/messages/alter_user_scram_credentials.h"
+#include "common/kafka/messages/create_acls.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/messages/delete_acls.h"
+#include "common/kafka/messages/describe_acls.h"
+#include "common/kafka/messages/describe_client_quotas.h"
+#include "common/kafka/messages/describe_user_scram_credentials.h"
 #include "tests/node/node_fixture.h"
 
 namespace tests {

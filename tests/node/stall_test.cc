@@ -9,14 +9,14 @@
 #include <thread>
 
 #include "broker/node/node.h"
-#include "io/disk_view.h"
-#include "io/posix_disk.h"
-#include "io/silent_port.h"
-#include "kafka/messages/add_offsets_to_txn.h"
-#include "kafka/messages/api_versions.h"
-#include "kafka/messages/create_topics.h"
-#include "kafka/messages/end_txn.h"
-#include "kafka/messages/metadata.h"
+#include "common/io/disk_view.h"
+#include "common/io/posix_disk.h"
+#include "common/io/silent_port.h"
+#include "common/kafka/messages/add_offsets_to_txn.h"
+#include "common/kafka/messages/api_versions.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/messages/end_txn.h"
+#include "common/kafka/messages/metadata.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"
 

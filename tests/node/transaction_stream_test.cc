@@ -7,8 +7,8 @@
 
 #include "broker/peers/forwarder.h"
 #include "broker/peers/transaction_calls.h"
-#include "io/run_on.h"
-#include "kafka/messages/metadata.h"
+#include "common/io/run_on.h"
+#include "common/kafka/messages/metadata.h"
 #include "tests/node/transactional.h"
 
 namespace tests {

@@ -3,11 +3,11 @@
 #include <string>
 #include <thread>
 
-#include "kafka/messages/add_partitions_to_txn.h"
-#include "kafka/messages/end_txn.h"
-#include "kafka/messages/find_coordinator.h"
-#include "kafka/messages/init_producer_id.h"
-#include "kafka/records/builder.h"
+#include "common/kafka/messages/add_partitions_to_txn.h"
+#include "common/kafka/messages/end_txn.h"
+#include "common/kafka/messages/find_coordinator.h"
+#include "common/kafka/messages/init_producer_id.h"
+#include "common/kafka/records/builder.h"
 #include "tests/node/node_fixture.h"
 #include "tests/node/requests.h"
 

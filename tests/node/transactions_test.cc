@@ -1,5 +1,5 @@
-#include "kafka/messages/incremental_alter_configs.h"
-#include "kafka/messages/write_txn_markers.h"
+#include "common/kafka/messages/incremental_alter_configs.h"
+#include "common/kafka/messages/write_txn_markers.h"
 #include "tests/node/transactional.h"
 
 namespace tests {

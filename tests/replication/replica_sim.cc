@@ -1,7 +1,7 @@
 // Runs seeds of the simulation of a replicated partition:
 //     replica_sim (--seeds A..B | --fresh N)... [--trace]
 // Prints what broke, with its seed, and totals; exits with 1 if anything did.
-#include "base/sim/seeds.h"
+#include "common/base/sim/seeds.h"
 #include "tests/replication/sim/simulation.h"
 
 int main(int argc, char** argv) {

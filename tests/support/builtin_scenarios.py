@@ -5,7 +5,7 @@ import re
 
 from tests.harness.paths import ROOT
 
-READY = sorted((ROOT / "lab/scenario/ready").glob("*.lab"))
+READY = sorted((ROOT / "cli/lab/scenario/ready").glob("*.lab"))
 WHOLE = "MOLDAU_WHOLE_SCENARIOS" in os.environ
 # Local brokers run these only with MOLDAU_WHOLE_SCENARIOS. tests/cluster/replication/ tests the same faults.
 # `overloaded` times its pauses, which a busy machine can stretch into a failover.

@@ -66,7 +66,8 @@ def schema_bodies() -> dict[str, bytes]:
 
 def registry_routes() -> list[tuple[str, str]]:
     """From the router's own table, so that none is missed. Those that delete come last."""
-    rows = re.findall(r'^ +\{(get|post|put|del), +"([^"]+)"', (ROOT / "registry/api/api.cc").read_text("utf-8"), re.M)
+    rows = re.findall(r'^ +\{(get|post|put|del), +"([^"]+)"',
+                      (ROOT / "services/registry/api/api.cc").read_text("utf-8"), re.M)
     return sorted(((method.replace("del", "delete").upper(), path) for method, path in rows),
                   key=lambda row: row[0] == "DELETE")
 

@@ -5,8 +5,8 @@
 
 #include "broker/audit/changes.h"
 #include "broker/requests/auditing.h"
-#include "link/applied_topics.h"
-#include "link/sync_rights.h"
+#include "services/link/applied_topics.h"
+#include "services/link/sync_rights.h"
 
 namespace broker::linking {
 

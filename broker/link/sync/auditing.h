@@ -1,7 +1,7 @@
 #pragma once
 #include "broker/requests/call.h"
-#include "kafka/messages/sync_link.h"
-#include "metadata/link.h"
+#include "common/kafka/messages/sync_link.h"
+#include "common/metadata/link.h"
 
 /// Records a link's changes of topics, ACLs and quotas in the audit trail.
 namespace broker::linking {

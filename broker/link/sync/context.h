@@ -7,10 +7,10 @@
 #include "broker/link/sync/report.h"
 #include "broker/requests/call.h"
 #include "broker/services.h"
-#include "config/link_options.h"
-#include "kafka/messages/sync_link.h"
-#include "kafka_client/cluster.h"
-#include "metadata/link.h"
+#include "common/config/link_options.h"
+#include "common/kafka/messages/sync_link.h"
+#include "common/kafka_client/cluster.h"
+#include "common/metadata/link.h"
 
 namespace broker::linking {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "kafka_client/groups.h"
+#include "common/kafka_client/groups.h"
 
 namespace broker::linking {
 

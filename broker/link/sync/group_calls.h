@@ -6,8 +6,8 @@
 
 #include "broker/link/sync/context.h"
 #include "broker/link/sync/task.h"
-#include "kafka/messages/list_groups.h"
-#include "link/sync_positions.h"
+#include "common/kafka/messages/list_groups.h"
+#include "services/link/sync_positions.h"
 
 namespace broker::linking {
 

@@ -7,8 +7,8 @@
 
 #include "broker/handlers/config_resources.h"
 #include "broker/link/sync/task.h"
-#include "kafka/messages/list_config_resources.h"
-#include "link/sync_group_options.h"
+#include "common/kafka/messages/list_config_resources.h"
+#include "services/link/sync_group_options.h"
 
 namespace broker::linking {
 

@@ -7,11 +7,11 @@
 #include "broker/handlers/end_offsets.h"
 #include "broker/link/sync/group_calls.h"
 #include "broker/requests/resolve.h"
-#include "kafka/messages/find_coordinator.h"
-#include "kafka_client/groups.h"
-#include "link/group_probe.h"
-#include "link/sync_topics.h"
-#include "metadata/internal_topics.h"
+#include "common/kafka/messages/find_coordinator.h"
+#include "common/kafka_client/groups.h"
+#include "common/metadata/internal_topics.h"
+#include "services/link/group_probe.h"
+#include "services/link/sync_topics.h"
 
 namespace broker::linking {
 

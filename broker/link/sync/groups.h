@@ -5,8 +5,8 @@
 
 #include "broker/link/sync/context.h"
 #include "broker/link/sync/task.h"
-#include "link/promotion.h"
-#include "link/sync_positions.h"
+#include "services/link/promotion.h"
+#include "services/link/sync_positions.h"
 
 namespace broker::linking {
 

@@ -6,7 +6,7 @@
 #include "broker/link/sync/groups.h"
 #include "broker/link/sync/task.h"
 #include "broker/link/sync/topics.h"
-#include "link/write_pace.h"
+#include "services/link/write_pace.h"
 
 namespace broker::linking {
 

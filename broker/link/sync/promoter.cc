@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "kafka_client/offsets.h"
+#include "common/kafka_client/offsets.h"
 
 namespace broker::linking {
 

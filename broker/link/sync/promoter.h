@@ -6,7 +6,7 @@
 
 #include "broker/link/sync/context.h"
 #include "broker/link/sync/parts.h"
-#include "link/promotion.h"
+#include "services/link/promotion.h"
 
 namespace broker::linking {
 

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "io/shard.h"
-#include "kafka/messages/link_status.h"
-#include "link/notes.h"
+#include "common/io/shard.h"
+#include "common/kafka/messages/link_status.h"
+#include "services/link/notes.h"
 
 namespace broker::linking {
 

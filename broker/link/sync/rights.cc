@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/link/sync/task.h"
-#include "link/sync_rights.h"
+#include "services/link/sync_rights.h"
 
 namespace broker::linking {
 

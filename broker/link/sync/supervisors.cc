@@ -5,7 +5,7 @@
 
 #include "broker/link/client_settings.h"
 #include "broker/link/sync/promoter.h"
-#include "link/secrets.h"
+#include "services/link/secrets.h"
 #include "spdlog/spdlog.h"
 
 namespace broker::linking {

@@ -5,8 +5,8 @@
 #include <memory>
 #include <vector>
 
-#include "base/function.h"
-#include "io/shard.h"
+#include "common/base/function.h"
+#include "common/io/shard.h"
 
 namespace broker::linking {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "io/fake_shards.h"
+#include "common/io/fake_shards.h"
 
 namespace broker::linking {
 namespace {

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "broker/link/sync/task.h"
-#include "config/view.h"
-#include "kafka/link_summary.h"
-#include "metadata/features.h"
-#include "metadata/internal_topics.h"
+#include "common/config/view.h"
+#include "common/kafka/link_summary.h"
+#include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 
 namespace broker::linking {
 

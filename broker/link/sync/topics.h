@@ -2,7 +2,7 @@
 #include <memory>
 
 #include "broker/link/sync/context.h"
-#include "link/sync_topics.h"
+#include "services/link/sync_topics.h"
 
 namespace broker::linking {
 

@@ -4,12 +4,12 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_cat.h"
-#include "backup/verify.h"
 #include "cli/backups/backup_choice.h"
 #include "cli/cluster/backups.h"
 #include "cli/commands/common/options.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/time_text.h"
+#include "services/backup/verify.h"
 
 namespace cli {
 namespace {

@@ -2,13 +2,13 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "base/broker_list.h"
 #include "broker/backup/node_restore.h"
 #include "cli/backups/backup_choice.h"
 #include "cli/backups/topic_restore.h"
 #include "cli/commands/common/options.h"
 #include "cli/terminal/prompt.h"
-#include "metadata/partition_state.h"
+#include "common/base/broker_list.h"
+#include "common/metadata/partition_state.h"
 
 namespace cli {
 namespace {

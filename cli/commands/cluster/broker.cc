@@ -1,7 +1,6 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
 #include "cli/cluster/balance.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/describe.h"
@@ -11,6 +10,7 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
+#include "common/base/contains.h"
 
 namespace cli {
 namespace {

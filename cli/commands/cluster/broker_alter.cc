@@ -5,7 +5,7 @@
 #include "cli/commands/common/config_changes.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
-#include "config/broker_options.h"
+#include "common/config/broker_options.h"
 
 namespace cli {
 namespace {

@@ -2,7 +2,6 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
 #include "cli/cluster/balance.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/look.h"
@@ -13,6 +12,7 @@
 #include "cli/partitions/reassign.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "common/base/contains.h"
 
 namespace cli {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "cli/cluster/features.h"
 #include "cli/terminal/command.h"
-#include "kafka/messages/update_features.h"
+#include "common/kafka/messages/update_features.h"
 
 namespace cli {
 namespace {

@@ -11,8 +11,8 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
-#include "metadata/deleted_topic.h"
-#include "metadata/features.h"
+#include "common/metadata/deleted_topic.h"
+#include "common/metadata/features.h"
 
 namespace cli {
 namespace {

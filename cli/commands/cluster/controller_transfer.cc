@@ -8,10 +8,10 @@
 #include "cli/cluster/quorum.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "common/io/run_on.h"
+#include "common/io/shard.h"
+#include "common/io/transport/security.h"
 #include "controller/rpc/client.h"
-#include "io/run_on.h"
-#include "io/shard.h"
-#include "io/transport/security.h"
 
 namespace cli {
 namespace {

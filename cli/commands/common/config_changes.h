@@ -2,9 +2,9 @@
 #include <string>
 #include <vector>
 
-#include "base/options.h"
 #include "cli/cluster/alter_configs.h"
 #include "cli/terminal/command.h"
+#include "common/base/options.h"
 
 namespace cli {
 

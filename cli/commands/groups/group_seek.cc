@@ -6,7 +6,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/shell_quote.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

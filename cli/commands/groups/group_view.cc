@@ -9,8 +9,8 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
-#include "kafka_client/lag.h"
-#include "metadata/internal_topics.h"
+#include "common/kafka_client/lag.h"
+#include "common/metadata/internal_topics.h"
 
 namespace cli {
 namespace {

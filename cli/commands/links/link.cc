@@ -9,7 +9,7 @@
 #include "cli/links/link_view.h"
 #include "cli/links/link_wait.h"
 #include "cli/terminal/prompt.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

@@ -10,7 +10,7 @@
 #include "cli/links/link_verify.h"
 #include "cli/links/link_view.h"
 #include "cli/terminal/prompt.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

@@ -9,9 +9,9 @@
 #include "cli/links/link_view.h"
 #include "cli/links/reversal_plan.h"
 #include "cli/terminal/prompt.h"
-#include "io/shard.h"
-#include "link/sync_topics.h"
-#include "metadata/features.h"
+#include "common/io/shard.h"
+#include "common/metadata/features.h"
+#include "services/link/sync_topics.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {

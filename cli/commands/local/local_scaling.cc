@@ -2,7 +2,6 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "base/file.h"
 #include "cli/cluster/balance_wait.h"
 #include "cli/cluster/brokers.h"
 #include "cli/cluster/voters.h"
@@ -12,6 +11,7 @@
 #include "cli/local/properties.h"
 #include "cli/local/variables.h"
 #include "cli/terminal/prompt.h"
+#include "common/base/file.h"
 
 namespace cli {
 namespace {

@@ -9,10 +9,10 @@
 #include "cli/node/logging.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
-#include "config/differences.h"
-#include "config/options_doc.h"
-#include "config/problems.h"
-#include "io/host.h"
+#include "common/config/differences.h"
+#include "common/config/options_doc.h"
+#include "common/config/problems.h"
+#include "common/io/host.h"
 
 namespace cli {
 namespace {

@@ -6,11 +6,11 @@
 #include "cli/node/configuration.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
-#include "config/broker_options.h"
-#include "config/listener_key.h"
-#include "config/options_doc.h"
-#include "config/topic_options.h"
-#include "config/view.h"
+#include "common/config/broker_options.h"
+#include "common/config/listener_key.h"
+#include "common/config/options_doc.h"
+#include "common/config/topic_options.h"
+#include "common/config/view.h"
 
 namespace cli {
 namespace {

@@ -4,12 +4,12 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/text_file.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
-#include "config/migration.h"
+#include "common/base/text_file.h"
+#include "common/config/migration.h"
 
 namespace cli {
 namespace {

@@ -15,11 +15,11 @@
 #include "cli/node/service_manager.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/signals.h"
-#include "config/listener_options.h"
-#include "io/descriptors.h"
-#include "io/heap.h"
-#include "io/host.h"
-#include "io/watchdog.h"
+#include "common/config/listener_options.h"
+#include "common/io/descriptors.h"
+#include "common/io/heap.h"
+#include "common/io/host.h"
+#include "common/io/watchdog.h"
 
 namespace cli {
 namespace {

@@ -15,7 +15,7 @@
 #include "cli/terminal/record_text.h"
 #include "cli/terminal/shell_quote.h"
 #include "cli/terminal/signals.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "base/text_file.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/topics.h"
 #include "cli/commands/schemas/schema.h"
@@ -17,6 +16,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/progress.h"
 #include "cli/terminal/prompt.h"
+#include "common/base/text_file.h"
 
 namespace cli {
 namespace {

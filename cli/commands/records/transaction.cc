@@ -10,9 +10,9 @@
 #include "cli/partitions/moves.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
-#include "io/shard.h"
-#include "kafka/messages/init_producer_id.h"
-#include "kafka/messages/write_txn_markers.h"
+#include "common/io/shard.h"
+#include "common/kafka/messages/init_producer_id.h"
+#include "common/kafka/messages/write_txn_markers.h"
 
 namespace cli {
 namespace {

@@ -11,8 +11,8 @@
 #include "cli/schemas/schema_file.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/record_text.h"
-#include "registry/core/subject.h"
-#include "registry/remote/diff.h"
+#include "services/registry/core/subject.h"
+#include "services/registry/remote/diff.h"
 
 namespace cli {
 namespace {

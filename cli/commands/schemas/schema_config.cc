@@ -5,7 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "cli/commands/schemas/schema.h"
 #include "cli/terminal/prompt.h"
-#include "registry/core/subject.h"
+#include "services/registry/core/subject.h"
 
 namespace cli {
 namespace {

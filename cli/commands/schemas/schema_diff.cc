@@ -4,7 +4,7 @@
 
 #include "cli/commands/schemas/schema.h"
 #include "cli/schemas/diff_view.h"
-#include "registry/remote/diff.h"
+#include "services/registry/remote/diff.h"
 
 namespace cli {
 namespace {

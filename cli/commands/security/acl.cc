@@ -2,12 +2,12 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/match.h"
-#include "base/contains.h"
 #include "cli/cluster/acls.h"
 #include "cli/commands/security/acl_common.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
+#include "common/base/contains.h"
 
 namespace cli {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "cli/cluster/acls.h"
 #include "cli/terminal/command.h"
+#include "common/security/rights/acl.h"
 #include "nlohmann/json_fwd.hpp"
-#include "security/rights/acl.h"
 
 // Options and output shared by the `moldau acl` subcommands.
 namespace cli {

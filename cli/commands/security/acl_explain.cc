@@ -8,10 +8,10 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
+#include "common/metadata/internal_topics.h"
+#include "common/security/rights/address.h"
+#include "common/security/rights/authorizer.h"
 #include "controller/service/denial.h"
-#include "metadata/internal_topics.h"
-#include "security/rights/address.h"
-#include "security/rights/authorizer.h"
 
 namespace cli {
 namespace {

@@ -12,8 +12,8 @@
 #include "cli/cluster/offsets.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
-#include "io/shard.h"
-#include "metadata/internal_topics.h"
+#include "common/io/shard.h"
+#include "common/metadata/internal_topics.h"
 
 namespace cli {
 namespace {

@@ -6,15 +6,15 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_join.h"
-#include "base/text_file.h"
 #include "cli/node/certificates.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
-#include "io/shard.h"
-#include "security/identity/certificate.h"
-#include "security/identity/expiry.h"
-#include "security/identity/subject.h"
-#include "security/identity/trust.h"
+#include "common/base/text_file.h"
+#include "common/io/shard.h"
+#include "common/security/identity/certificate.h"
+#include "common/security/identity/expiry.h"
+#include "common/security/identity/subject.h"
+#include "common/security/identity/trust.h"
 
 namespace cli {
 namespace {

@@ -1,10 +1,10 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
 #include "cli/cluster/quotas.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "common/base/contains.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace cli {

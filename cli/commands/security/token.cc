@@ -7,7 +7,7 @@
 #include "cli/cluster/tokens.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

@@ -7,8 +7,8 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/password.h"
 #include "cli/terminal/shell_quote.h"
-#include "kafka_client/secret.h"
-#include "security/identity/scram.h"
+#include "common/kafka_client/secret.h"
+#include "common/security/identity/scram.h"
 
 namespace cli {
 namespace {

@@ -17,9 +17,9 @@
 #include "cli/schemas/registry_client.h"
 #include "cli/terminal/client_arguments.h"
 #include "cli/terminal/output.h"
-#include "config/broker_options.h"
-#include "config/group_options.h"
-#include "config/topic_options.h"
+#include "common/config/broker_options.h"
+#include "common/config/group_options.h"
+#include "common/config/topic_options.h"
 
 namespace cli {
 namespace {

@@ -9,8 +9,6 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
-#include "base/text_file.h"
 #include "cli/client/access.h"
 #include "cli/client/socket.h"
 #include "cli/commands/shell/shell.h"
@@ -19,7 +17,9 @@
 #include "cli/terminal/client_arguments.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/password.h"
-#include "io/shard.h"
+#include "common/base/contains.h"
+#include "common/base/text_file.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

@@ -1,13 +1,13 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/overview.h"
 #include "cli/commands/common/offset_changes.h"
 #include "cli/partitions/elect.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
+#include "common/base/contains.h"
 
 namespace cli {
 namespace {

@@ -1,8 +1,6 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
-#include "base/text_file.h"
 #include "cli/cluster/look.h"
 #include "cli/commands/common/options.h"
 #include "cli/partitions/carry_out.h"
@@ -10,6 +8,8 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/signals.h"
+#include "common/base/contains.h"
+#include "common/base/text_file.h"
 
 namespace cli {
 namespace {

@@ -12,7 +12,7 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/time_text.h"
-#include "io/posix_disk.h"
+#include "common/io/posix_disk.h"
 
 namespace cli {
 namespace {

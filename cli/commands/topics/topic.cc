@@ -12,7 +12,7 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
-#include "config/topic_options.h"
+#include "common/config/topic_options.h"
 
 namespace cli {
 namespace {

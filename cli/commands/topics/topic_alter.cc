@@ -5,7 +5,7 @@
 #include "cli/partitions/replication_factor.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
-#include "config/topic_options.h"
+#include "common/config/topic_options.h"
 
 namespace cli {
 namespace {

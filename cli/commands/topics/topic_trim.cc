@@ -6,7 +6,7 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
-#include "io/shard.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {

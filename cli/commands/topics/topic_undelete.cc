@@ -3,13 +3,13 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
 #include "cli/cluster/deleted_topics.h"
 #include "cli/cluster/overview.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/time_text.h"
+#include "common/base/contains.h"
 
 namespace cli {
 namespace {

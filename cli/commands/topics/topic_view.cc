@@ -2,7 +2,6 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "base/contains.h"
 #include "cli/cluster/deleted_topics.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/offsets.h"
@@ -11,7 +10,8 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/time_text.h"
-#include "kafka/messages/describe_log_dirs.h"
+#include "common/base/contains.h"
+#include "common/kafka/messages/describe_log_dirs.h"
 
 namespace cli {
 namespace {

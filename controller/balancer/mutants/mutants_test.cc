@@ -2,7 +2,7 @@
 //     balancer_mutants_test --seeds A..B
 #include <gtest/gtest.h>
 
-#include "base/sim/mutants.h"
+#include "common/base/sim/mutants.h"
 #include "controller/balancer/sim/simulation.h"
 
 namespace balancer {

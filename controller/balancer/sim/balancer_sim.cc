@@ -1,6 +1,6 @@
 // Runs seeds of the balancer's simulation:
 //     balancer_sim (--seeds A..B | --fresh N)... [--trace]
-#include "base/sim/seeds.h"
+#include "common/base/sim/seeds.h"
 #include "controller/balancer/sim/simulation.h"
 
 int main(int argc, char** argv) {

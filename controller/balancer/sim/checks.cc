@@ -1,11 +1,11 @@
 #include <algorithm>
 #include <set>
 
-#include "base/contains.h"
-#include "base/sim/exemption.h"
+#include "common/base/contains.h"
+#include "common/base/sim/exemption.h"
+#include "common/metadata/broker_flags.h"
+#include "common/metadata/partition_state.h"
 #include "controller/balancer/sim/simulation.h"
-#include "metadata/broker_flags.h"
-#include "metadata/partition_state.h"
 
 namespace balancer::sim {
 

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/contains.h"
-#include "config/broker_options.h"
+#include "common/base/contains.h"
+#include "common/config/broker_options.h"
 #include "controller/balancer/sim/simulation.h"
 
 namespace balancer::sim {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/sim/world.h"
+#include "common/base/sim/world.h"
 #include "controller/balancer/planner.h"
 #include "controller/balancer/testing.h"
 

@@ -2,8 +2,8 @@
 //     raft_mutants_test --seeds A..B
 #include <gtest/gtest.h>
 
-#include "base/sim/mutants.h"
-#include "base/source_tree.h"
+#include "common/base/sim/mutants.h"
+#include "common/base/source_tree.h"
 #include "controller/raft/sim/script.h"
 #include "controller/raft/sim/simulation.h"
 

@@ -1,6 +1,6 @@
 #include "controller/raft/sim/cluster.h"
 
-#include "base/check.h"
+#include "common/base/check.h"
 
 namespace raft::sim {
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "base/source_tree.h"
+#include "common/base/source_tree.h"
 
 namespace raft::sim {
 namespace {

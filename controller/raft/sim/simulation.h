@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "base/sim/world.h"
+#include "common/base/sim/world.h"
 #include "controller/raft/sim/cluster.h"
 
 namespace raft::sim {

@@ -1,10 +1,10 @@
 // The invariants of a link, checked after every entry of the metadata log.
 #include <algorithm>
 
-#include "config/link_options.h"
+#include "common/config/link_options.h"
+#include "common/security/rights/acls.h"
 #include "controller/decisions/producer_ids.h"
 #include "controller/sim/links/simulation.h"
-#include "security/rights/acls.h"
 
 namespace controller::sim {
 

@@ -4,8 +4,8 @@
 // A single seed prints its trace.
 #include <gtest/gtest.h>
 
-#include "base/sim/mutants.h"
-#include "base/sim/seed_tests.h"
+#include "common/base/sim/mutants.h"
+#include "common/base/sim/seed_tests.h"
 #include "controller/sim/links/simulation.h"
 
 namespace controller {

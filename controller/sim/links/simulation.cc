@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "config/link_options.h"
-#include "metadata/features.h"
+#include "common/config/link_options.h"
+#include "common/metadata/features.h"
 
 namespace controller::sim {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/sim/world.h"
+#include "common/base/sim/world.h"
 #include "controller/decisions/links.h"
 #include "controller/decisions/testing.h"
 

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <spdlog/spdlog.h>
 
-#include "base/sim/mutants.h"
+#include "common/base/sim/mutants.h"
 #include "storage/cleaner/sim.h"
 #include "storage/cleaner/sim_set.h"
 

@@ -1,4 +1,4 @@
-"""What a power loss leaves of a broker's files: `moldau lab power-loss`, by the notes of lab/shims/disk_shim.cc."""
+"""What a power loss leaves of a broker's files: `moldau lab power-loss`, by the notes of cli/lab/shims/disk_shim.cc."""
 
 from tests.harness.command import OK, moldau
 

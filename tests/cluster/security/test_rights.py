@@ -210,7 +210,7 @@ def source(path: str) -> str:
 
 def test_every_right_of_every_api_has_a_row() -> None:
     # These rights affect only parts of a response: see test_lists_omit_what_is_denied, and broker/handlers/.
-    declared = set(re.findall(r"\{ApiKey::(\w+), on_(?:any_)?(\w+)\((\w+)", source("kafka/rights.h")))
+    declared = set(re.findall(r"\{ApiKey::(\w+), on_(?:any_)?(\w+)\((\w+)", source("common/kafka/rights.h")))
     declared -= {("create_topics", "topic", "describe_configs"), ("init_producer_id", "id", "two_phase_commit")}
     rows = [*kafka_rows(ANY_TOPIC), *coordinator_rows(ANY_TOPIC), session_row(ANY_TOPIC)]
     assert declared == {(re.sub(r"(?<!^)(?=[A-Z])", "_", row.api).lower(), *reversed(need.split()))

@@ -5,7 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "registry/formats/avro/avro.h"
+#include "services/registry/formats/avro/avro.h"
 
 namespace {
 

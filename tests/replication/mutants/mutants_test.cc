@@ -2,7 +2,7 @@
 //     replica_mutants_test --seeds A..B
 #include <gtest/gtest.h>
 
-#include "base/sim/mutants.h"
+#include "common/base/sim/mutants.h"
 #include "tests/replication/sim/simulation.h"
 
 // Of the code with the faults, which this file is compiled for once each.

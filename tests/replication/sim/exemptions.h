@@ -1,6 +1,6 @@
 // The exemptions from the invariants of a replicated partition.
 #pragma once
-#include "base/sim/exemption.h"
+#include "common/base/sim/exemption.h"
 
 namespace replica::sim::exempt {
 

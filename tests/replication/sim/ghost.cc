@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "base/contains.h"
-#include "metadata/partition_state.h"
+#include "common/base/contains.h"
+#include "common/metadata/partition_state.h"
 #include "tests/replication/sim/exemptions.h"
 
 namespace replica::sim {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/sim/exemption.h"
+#include "common/base/sim/exemption.h"
 #include "tests/replication/sim/metadata.h"
 #include "tests/replication/sim/node.h"
 

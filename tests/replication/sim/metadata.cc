@@ -1,9 +1,12 @@
 #include "tests/replication/sim/metadata.h"
 
-#include "base/check.h"
 #include "broker/replicas/assignments.h"
-#include "config/broker_options.h"
-#include "config/view.h"
+#include "common/base/check.h"
+#include "common/config/broker_options.h"
+#include "common/config/view.h"
+#include "common/metadata/features.h"
+#include "common/metadata/partition_state.h"
+#include "common/metadata/records.h"
 #include "controller/decisions/configs.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/log_reports.h"
@@ -11,9 +14,6 @@
 #include "controller/decisions/reassignments.h"
 #include "controller/decisions/shared_defaults.h"
 #include "controller/decisions/topics.h"
-#include "metadata/features.h"
-#include "metadata/partition_state.h"
-#include "metadata/records.h"
 #include "replication/report_wire.h"
 
 namespace replica::sim {

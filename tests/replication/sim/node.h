@@ -4,7 +4,7 @@
 #include <memory>
 #include <vector>
 
-#include "base/uuid.h"
+#include "common/base/uuid.h"
 #include "replication/replica/replica.h"
 #include "tests/replication/sim/log.h"
 

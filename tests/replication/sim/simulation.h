@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/sim/world.h"
+#include "common/base/sim/world.h"
 #include "tests/replication/sim/cluster.h"
 #include "tests/replication/sim/metadata.h"
 

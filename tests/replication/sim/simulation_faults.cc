@@ -1,7 +1,7 @@
 // What goes wrong, and what an operator does meanwhile.
 #include <algorithm>
 
-#include "metadata/drained.h"
+#include "common/metadata/drained.h"
 #include "tests/replication/sim/simulation.h"
 
 namespace replica::sim {

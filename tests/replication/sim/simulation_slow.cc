@@ -1,7 +1,7 @@
 // Slow disks, and a leader that is cut off from its followers.
 #include <algorithm>
 
-#include "base/contains.h"
+#include "common/base/contains.h"
 #include "tests/replication/sim/exemptions.h"
 #include "tests/replication/sim/simulation.h"
 

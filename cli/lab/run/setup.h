@@ -1,0 +1,35 @@
+#pragma once
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "cli/cluster/alter_configs.h"
+#include "cli/cluster/topics.h"
+#include "cli/lab/faults/local_cluster.h"
+#include "cli/lab/load/load.h"
+#include "cli/lab/scenario/scenario.h"
+#include "common/base/status.h"
+
+namespace lab {
+
+/// The setup that a scenario requires.
+
+/// The brokers, if the lab starts them.
+LocalCluster::Setup brokers_for(const Scenario&, uint64_t seed);
+
+/// The topics of the load. The lab watches the first one, whose name is the prefix of the others.
+/// `is_external` overrides cluster defaults that could delete records.
+std::vector<cli::NewTopic> topics_for(const Scenario&, const std::string& first, bool is_external);
+
+bool is_tiered(const cli::NewTopic&);
+
+/// The client options that the scenario specifies.
+load::Options load_for(const Scenario&, const std::string& first_topic);
+
+/// The configs of the load's share group.
+cli::Alteration queue_configs(const load::Options&);
+
+/// Returns kInvalidArgument, with the reason, if the run can't use Moldau's own client.
+base::Status check_native_client(const Scenario&, bool starts_brokers);
+
+}  // namespace lab

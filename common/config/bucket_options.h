@@ -1,0 +1,38 @@
+#pragma once
+#include <cstdint>
+#include <vector>
+
+#include "common/base/options.h"
+
+namespace config {
+
+inline constexpr const char* remote_storage_system_enable = "remote.log.storage.system.enable";
+inline constexpr const char* remote_fetch_max_wait_ms = "remote.fetch.max.wait.ms";
+inline constexpr const char* remote_list_offsets_timeout_ms =
+    "remote.list.offsets.request.timeout.ms";
+inline constexpr const char* bucket_url = "bucket.url";
+inline constexpr const char* bucket_endpoint = "bucket.endpoint";
+inline constexpr const char* bucket_region = "bucket.region";
+inline constexpr const char* bucket_credentials = "bucket.credentials";
+inline constexpr const char* bucket_credentials_file = "bucket.credentials.file";
+inline constexpr const char* bucket_ca_file = "bucket.ca.file";
+inline constexpr const char* bucket_key_file = "bucket.key.file";
+inline constexpr const char* bucket_cache_bytes = "bucket.cache.bytes";
+inline constexpr const char* backup_interval_ms = "backup.interval.ms";
+inline constexpr const char* backup_retention_ms = "backup.retention.ms";
+
+// Of a topic.
+inline constexpr const char* remote_storage_enable = "remote.storage.enable";
+inline constexpr const char* remote_copy_disable = "remote.log.copy.disable";
+inline constexpr const char* remote_delete_on_disable = "remote.log.delete.on.disable";
+inline constexpr const char* local_retention_ms = "local.retention.ms";
+inline constexpr const char* local_retention_bytes = "local.retention.bytes";
+/// The value of those two that stands for retention.ms and retention.bytes.
+inline constexpr int64_t same_as_retention = -2;
+
+/// The rows of broker_options() for the bucket, tiered storage and backups.
+std::vector<base::Option> bucket_options();
+/// The rows of topic_options() for tiered storage.
+std::vector<base::Option> tiered_topic_options();
+
+}  // namespace config

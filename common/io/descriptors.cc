@@ -1,0 +1,42 @@
+#include "common/io/descriptors.h"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+
+namespace io {
+
+namespace {
+
+bool below_limit_less(int descriptor, uint64_t share) {
+    const uint64_t limit = descriptor_limit();
+    return static_cast<uint64_t>(descriptor) < limit - limit / share;
+}
+
+}  // namespace
+
+uint64_t descriptor_limit() {
+    rlimit limit{};
+    // It can't fail for a limit that there is.
+    ::getrlimit(RLIMIT_NOFILE, &limit);
+    return limit.rlim_cur;
+}
+
+uint64_t raise_descriptor_limit() {
+    rlimit limit{};
+    ::getrlimit(RLIMIT_NOFILE, &limit);
+    if (limit.rlim_cur != limit.rlim_max) {
+        limit.rlim_cur = limit.rlim_max;
+        ::setrlimit(RLIMIT_NOFILE, &limit);  // where that is refused, the lower one holds on
+    }
+    return descriptor_limit();
+}
+
+bool leaves_enough_for_a_file(int descriptor) { return below_limit_less(descriptor, 8); }
+bool leaves_enough_for_a_connection(int descriptor) { return below_limit_less(descriptor, 16); }
+
+size_t connections_within(size_t wanted, uint64_t limit) {
+    return static_cast<size_t>(std::min<uint64_t>(wanted, limit / 2));
+}
+
+}  // namespace io

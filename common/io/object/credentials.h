@@ -1,0 +1,60 @@
+#pragma once
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "common/base/function.h"
+#include "common/base/status.h"
+#include "common/base/time.h"
+#include "common/io/tls/options.h"
+
+namespace io::object {
+
+struct Credentials {
+    std::string access_key_id;
+    std::string secret_access_key;
+    std::string session_token = {};  // of temporary ones
+
+    bool operator==(const Credentials&) const = default;
+};
+
+/// The credentials of the one source that was chosen. Callable from any thread.
+class CredentialSource {
+  public:
+    /// The value of an environment variable; empty if it is not set.
+    using Environment = std::function<std::string(const char* name)>;
+
+    // These fail with kInvalidArgument if the source is incomplete. None contacts a server.
+    static base::Result<std::unique_ptr<CredentialSource>> from_file(const std::string& path);
+    static base::Result<std::unique_ptr<CredentialSource>> from_environment(const Environment&);
+    static base::Result<std::unique_ptr<CredentialSource>> from_web_identity(
+        const Environment&, const std::string& region, tls::Material);
+
+    /// Blocks while they are renewed. If that fails, the previous ones are used until they expire.
+    base::Result<Credentials> get(base::InstantMs now);
+    /// Ends a renewal in progress.
+    void cancel() { cancelled_ = true; }
+
+  private:
+    struct Lease {
+        Credentials credentials;
+        base::InstantMs renew_after_ms = 0;
+        base::InstantMs expire_after_ms = 0;
+    };
+    using Renew = base::Function<base::Result<Lease>(const std::atomic<bool>& cancelled)>;
+
+    explicit CredentialSource(Renew renew) : renew_(std::move(renew)) {}
+    static std::unique_ptr<CredentialSource> of(Renew);
+
+    std::atomic<bool> cancelled_ = false;
+    std::mutex mutex_;  // guards the rest
+    Renew renew_;
+    base::Result<Credentials> current_;
+    base::InstantMs renew_at_ = INT64_MIN;
+    base::InstantMs expires_at_ = INT64_MIN;
+    bool is_failing_ = false;
+};
+
+}  // namespace io::object

@@ -1,0 +1,17 @@
+#pragma once
+#include <memory>
+
+#include "common/io/object/credentials.h"
+#include "common/io/object/location.h"
+#include "common/io/object/store.h"
+#include "common/io/shard.h"
+#include "common/io/tls/options.h"
+
+namespace io::object {
+
+/// A bucket of Amazon S3 or a compatible server. Rejected credentials are kUnavailable, as they may
+/// be renewed. Requests are signed on the pool of `threads`, whose work the store must outlive.
+std::unique_ptr<Store> s3_store(S3Location, std::unique_ptr<CredentialSource>, tls::Material,
+                                Shards& threads);
+
+}  // namespace io::object

@@ -1,8 +1,0 @@
-#pragma once
-#include "registry/formats/schema.h"
-
-namespace registry {
-
-base::Result<SchemaPtr> parse_avro(const SchemaSource& source, const Limits& limits);
-
-}  // namespace registry

@@ -1,0 +1,49 @@
+#pragma once
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/kafka/messages/backups.h"
+#include "common/metadata/image.h"
+#include "proto/backup.pb.h"
+#include "services/backup/objects.h"
+
+/// The objects of backups, by their names. See docs/storage-format.md#backups. The functions that
+/// take Objects block.
+namespace backup {
+
+using moldau::backup::v1::Chunk;
+using moldau::backup::v1::Manifest;
+using moldau::backup::v1::Object;
+using moldau::backup::v1::Outcome;
+using moldau::backup::v1::Partition;
+using moldau::backup::v1::TopicIndex;
+
+inline const std::string data_folder = "backups/data/";
+std::string manifest_key(int64_t id);
+/// Only the backup `id` may be the first to refer to the object.
+std::string data_name(int64_t id, uint64_t random, std::string_view kind);
+
+base::Bytes serialize(const google::protobuf::MessageLite&);
+base::Bytes serialize(const metadata::Image&);
+
+/// The ids of the backups, the oldest first.
+base::Result<std::vector<int64_t>> list_backups(Objects&);
+base::Result<Manifest> read_manifest(Objects&, int64_t id);
+base::Result<base::Bytes> read_object(Objects&, const Object&);
+base::Result<TopicIndex> read_index(Objects&, const Manifest::Topic&);
+base::Result<metadata::ImagePtr> read_image(Objects&, const Manifest&);
+
+/// Null if the backup has no topic of this name.
+const Manifest::Topic* find_topic(const Manifest&, std::string_view name);
+/// Of its chunks that have offsets in [from, to).
+uint64_t stored_bytes(const Partition&, base::Offset from, base::Offset to);
+
+kafka::BackupSummary summary_of(const Manifest&);
+/// All backups, the oldest first. Those without an error in `known` are not read again, except for
+/// the newest.
+base::Result<std::vector<kafka::BackupSummary>> read_summaries(
+    Objects&, const std::vector<kafka::BackupSummary>& known = {});
+
+}  // namespace backup

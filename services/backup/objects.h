@@ -1,0 +1,56 @@
+#pragma once
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "common/io/object/store.h"
+#include "storage/tiering/key_ring.h"
+
+namespace backup {
+
+/// Waits between attempts. An error ends them.
+using Sleep = std::function<base::Status(std::chrono::milliseconds)>;
+
+/// A bucket with blocking calls, which are retried while the store is unavailable, for a few
+/// seconds. Callable from any thread but a shard. Errors name the object.
+class Objects {
+  public:
+    using Store = io::object::Store;
+
+    Objects(Store& store, const tiering::KeyRing& keys, Sleep sleep)
+        : store_(store), keys_(keys), sleep_(std::move(sleep)) {}
+
+    const tiering::KeyRing& keys() const { return keys_; }
+    Objects with_keys(const tiering::KeyRing& keys) const { return {store_, keys, sleep_}; }
+
+    /// Seals and writes it, and returns the object's size. After a lost response, `if_absent` may
+    /// fail because of its own write.
+    base::Result<uint64_t> put(const std::string& key, base::Bytes,
+                               Store::Put = Store::Put::always);
+    base::Status put_unchanged(const std::string& key, const base::Bytes&,
+                               Store::Put = Store::Put::always);
+    /// The bytes that put() was given. An object of over 64 MiB needs its `size`.
+    base::Result<base::Bytes> get(const std::string& key, std::optional<uint64_t> size = {});
+    base::Result<Store::Keys> list(const std::string& folder);
+    base::Status remove(const std::string& key);
+    /// See tiering::claim_bucket.
+    base::Result<int64_t> claim(const std::string& cluster_id, std::optional<int64_t> new_id);
+
+  private:
+    template <class T, class Call>
+    T retry(Call);
+
+    Store& store_;
+    const tiering::KeyRing& keys_;
+    const Sleep sleep_;
+};
+
+/// Whether an error of get() is the object's own, so that another attempt would not help.
+inline bool is_unreadable(const base::Status& status) {
+    return absl::IsNotFound(status) || absl::IsDataLoss(status) ||
+           absl::IsFailedPrecondition(status);
+}
+
+}  // namespace backup

@@ -1,0 +1,24 @@
+// The simulation detects each mutant with the mutant's seed. To find seeds for new mutants:
+//     transaction_mutants_test --seeds A..B
+#include <gtest/gtest.h>
+
+#include "common/base/sim/mutants.h"
+#include "services/transactions/sim/simulation.h"
+
+namespace transactions {
+
+int mutant = 0;  // the active mutant; 0: none
+
+namespace {
+
+TEST(TransactionMutants, AreNoticed) {
+    const std::vector<base::sim::Mutant> planted{
+#include "mutants.inc"
+    };
+    base::sim::expect_noticed(planted, mutant, [](const base::sim::Mutant& entry) {
+        return sim::Simulation(entry.seed, false).run();
+    });
+}
+
+}  // namespace
+}  // namespace transactions

@@ -1,0 +1,53 @@
+#pragma once
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "common/io/object/store.h"
+#include "common/io/shard.h"
+#include "storage/tiering/block.h"
+#include "storage/tiering/key_ring.h"
+#include "storage/tiering/manifest.h"
+#include "storage/tiering/upload.h"
+
+namespace tiering {
+
+/// The store as one shard uses it: calls and callbacks run on that shard, and reading segments,
+/// sealing and parsing on the pool of `threads`. It must outlive the work of both. Errors name the
+/// object.
+class Bucket {
+  public:
+    template <class T>
+    using Done = base::Function<void(T)>;
+    using Keys = io::object::Store::Keys;
+    using ManifestPtr = std::shared_ptr<const Manifest>;
+    using BlockPtr = std::shared_ptr<const Block>;
+
+    Bucket(io::object::Store& store, const KeyRing& keys, io::Shards& threads, io::Shard& shard)
+        : store_(store), keys_(keys), threads_(threads), shard_(shard) {}
+
+    bool encrypts() const { return keys_.encrypts(); }
+
+    /// kDataLoss means that the segment is corrupt.
+    void put_records(std::string key, UploadSource, const Limits&, Done<base::Result<Uploaded>>);
+    void put_manifest(const std::string& key, const Manifest&, Done<base::Status>);
+    void get_block(const std::string& key, const BlockRef&, Done<base::Result<BlockPtr>>);
+    void get_manifest(const std::string& key, Done<base::Result<ManifestPtr>>);
+    void list(const std::string& folder, Done<base::Result<Keys>>);
+    /// Removes one after the other, and stops at the first failure.
+    void remove(Keys, Done<base::Status>);
+
+  private:
+    template <class T>
+    Done<T> on_shard(Done<T>);
+    template <class T, class Parse>
+    void get(const std::string& key, std::optional<io::object::Range>, Parse,
+             Done<base::Result<T>>);
+
+    io::object::Store& store_;
+    const KeyRing& keys_;
+    io::Shards& threads_;
+    io::Shard& shard_;
+};
+
+}  // namespace tiering
