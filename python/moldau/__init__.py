@@ -24,7 +24,7 @@ RELEASE = AcknowledgeType.RELEASE
 REJECT = AcknowledgeType.REJECT
 RENEW = AcknowledgeType.RENEW
 
-__version__ = "0.4.0"  # as in CMakeLists.txt
+__version__ = "0.5.0"  # as in CMakeLists.txt
 __all__ = ["ACCEPT", "NEWEST", "OLDEST", "REJECT", "RELEASE", "RENEW", "AcknowledgeResult", "AcknowledgeType",
            "Consumer", "DeserializationError", "Error", "Position", "Producer", "Record", "ShareConsumer",
            "ShareRecord", "Tls", "__version__", "create_topic"]

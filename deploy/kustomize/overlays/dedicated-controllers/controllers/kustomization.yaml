@@ -11,7 +11,7 @@ labels:
 images:
   - name: moldau
     newName: registry.example.com/moldau
-    newTag: 0.4.0
+    newTag: 0.5.0
 patches:
   - patch: |-
       apiVersion: apps/v1
