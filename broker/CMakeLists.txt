@@ -90,6 +90,8 @@ moldau_library(broker
         network/broker_connections.cc
         settings.cc metrics/of_bucket.cc tiering/bucket_setup.cc tiering/tiers.cc
     APART ${console_files} network/request_limits.cc
+    UNITS handlers network+requests+shard rpc
+    COLD_UNITS backup+link+registry+tiering console+metrics+monitor handlers+network+rpc
     DEPS
         backup kafka_client link_sync links schema_remote
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc

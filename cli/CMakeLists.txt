@@ -82,6 +82,7 @@ moldau_library(cli
         terminal/client_arguments.cc terminal/command.cc terminal/exhaustion.cc terminal/option_units.cc
         terminal/password.cc terminal/progress.cc terminal/prompt.cc terminal/secret_arguments.cc terminal/signals.cc
     APART ${help_texts}
+    COLD_UNITS commands
     DEPS
         cli_schemas cli_survey config metadata replication broker controller_rpc absl::strings absl::status absl::time
         absl::hash
