@@ -11,3 +11,7 @@ moldau_library(sim_tests
 moldau_test(base_sim_test
     SOURCES seeds_test.cc world_test.cc
     DEPS sim)
+
+moldau_test(reseed_test
+    SOURCES reseed_test.cc
+    DEPS sim_tests)

@@ -2,7 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdio>
+#include <string_view>
 
 #include "common/base/sim/exemption.h"
 
@@ -11,6 +13,7 @@ namespace base::sim {
 namespace {
 
 std::vector<Seeds> own_seeds;
+bool reseeding = false;
 
 }  // namespace
 
@@ -19,6 +22,8 @@ bool seeds_asked() { return !own_seeds.empty(); }
 std::vector<Seeds> seeds_or(uint64_t usual) {
     return seeds_asked() ? own_seeds : std::vector<Seeds>{{1, usual}};
 }
+
+bool is_reseeding() { return reseeding; }
 
 void expect_each(const std::vector<Seeds>& ranges, Function<std::string(uint64_t)> run) {
     Exemption::reset_all();
@@ -39,9 +44,11 @@ void expect_each(const std::vector<Seeds>& ranges, Function<std::string(uint64_t
 
 int main(int argc, char** argv) {
     testing::InitGoogleTest(&argc, argv);
-    const auto asked = base::sim::asked_for(argc, argv);
+    const auto* const end = std::remove(argv + 1, argv + argc, std::string_view("--reseed"));
+    base::sim::reseeding = end != argv + argc;
+    const auto asked = base::sim::asked_for(static_cast<int>(end - argv), argv);
     if (!asked || asked->trace) {
-        std::fprintf(stderr, "usage: %s [--seeds A..B | --fresh N]...\n", argv[0]);
+        std::fprintf(stderr, "usage: %s [--seeds A..B | --fresh N]... [--reseed]\n", argv[0]);
         return 2;
     }
     base::sim::own_seeds = asked->seeds;

@@ -7,7 +7,7 @@
 #include "common/base/sim/seeds.h"
 
 /// For simulations that are GoogleTest programs. Who links this has its main(), which takes
-/// `--seeds A..B` beside GoogleTest's own arguments.
+/// `--seeds A..B` and `--reseed` beside GoogleTest's own arguments.
 namespace base::sim {
 
 /// As many of the seeds of a release build as the address sanitizer has time for, which makes it
@@ -24,6 +24,8 @@ constexpr uint64_t share_of(uint64_t seeds) {
 bool seeds_asked();
 /// Those that it was asked for, else 1..usual.
 std::vector<Seeds> seeds_or(uint64_t usual);
+/// Whether the program was started with `--reseed`.
+bool is_reseeding();
 
 /// Runs each seed. What `run` returns is how the seed failed, and fails the test; empty: it did
 /// not. Five failures are enough. An exemption above its bound fails the test, too.

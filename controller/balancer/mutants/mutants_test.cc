@@ -1,5 +1,5 @@
 // The simulation detects each mutant with the mutant's seed. To find seeds for new mutants:
-//     balancer_mutants_test --seeds A..B
+//     ./dev sim balancer --reseed
 #include <gtest/gtest.h>
 
 #include "common/base/sim/mutants.h"

@@ -1,5 +1,5 @@
 // Each planted fault is noticed: by its seed, or by its script. To find seeds for new ones:
-//     raft_mutants_test --seeds A..B
+//     ./dev sim raft --reseed
 #include <gtest/gtest.h>
 
 #include "common/base/sim/mutants.h"

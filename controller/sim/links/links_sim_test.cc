@@ -1,6 +1,6 @@
 // To run other seeds, or to find seeds for new mutants:
 //     links_sim --gtest_filter='*Invariants' --seeds A..B
-//     links_sim --gtest_filter='*Mutants' --seeds A..B
+//     ./dev sim links --reseed
 // A single seed prints its trace.
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The simulation detects each mutant with the mutant's seed. To find seeds for new mutants:
-//     transaction_mutants_test --seeds A..B
+//     ./dev sim transaction --reseed
 #include <gtest/gtest.h>
 
 #include "common/base/sim/mutants.h"

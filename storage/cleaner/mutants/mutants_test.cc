@@ -1,5 +1,5 @@
 // Each planted fault is noticed, by its seed. To find seeds for new ones:
-//     cleaner_mutants_test --seeds A..B
+//     ./dev sim cleaner --reseed
 #include <gtest/gtest.h>
 #include <spdlog/spdlog.h>
 

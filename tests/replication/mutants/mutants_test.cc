@@ -1,5 +1,5 @@
 // Each planted fault is noticed, by its seed. To find seeds for new ones:
-//     replica_mutants_test --seeds A..B
+//     ./dev sim replica --reseed
 #include <gtest/gtest.h>
 
 #include "common/base/sim/mutants.h"

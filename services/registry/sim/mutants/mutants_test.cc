@@ -1,5 +1,5 @@
 // The simulation detects each mutant with the mutant's seed. To find seeds for new mutants:
-//     registry_mutants_test --seeds A..B
+//     ./dev sim registry --reseed
 #include "common/base/sim/mutants.h"
 
 #include <gtest/gtest.h>
