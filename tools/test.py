@@ -1,6 +1,7 @@
 """./dev test: builds what the groups of tests run, runs them and counts.
 
-    python3 -m tools.test [--sanitize address|thread] [--only GROUP]... [--without GROUP]... [--no-skips] [NAME...]
+    python3 -m tools.test [--sanitize address|thread] [--only GROUP]... [--without GROUP]... [--no-skips] [--cached]
+                          [NAME...]
 
 Groups: layering (who includes whom), unit and sim (the programs that ctest knows, by label), cli
 (tests/cluster, on real processes), clients (tests/clients), programs (tests/programs), conformance
@@ -8,7 +9,8 @@ Groups: layering (who includes whom), unit and sim (the programs that ctest know
 Under the address sanitizer only unit and sim; under the
 thread sanitizer only the programs of unit that start threads.
 The last line is "N passed, N failed, N skipped", after the names of what failed or was skipped.
-Nothing is run a second time.
+Nothing is run a second time. With --cached, a unit or simulation program that has passed before is not run, and the
+line ends with ", N cached" (tests/runner/cache.py).
 """
 
 import argparse
@@ -20,7 +22,7 @@ import time
 
 from tests.harness import namespaces
 from tests.harness.paths import ROOT
-from tests.runner import downloads, pool
+from tests.runner import cache, downloads, pool
 from tests.runner.groups import jobs_of
 
 STARTED = time.monotonic()
@@ -75,6 +77,8 @@ def main():
     parser.add_argument("--only", choices=GROUPS, action="append", default=[])
     parser.add_argument("--without", choices=GROUPS, action="append", default=[])
     parser.add_argument("--no-skips", action="store_true", help="fail if a test is skipped")
+    parser.add_argument("--cached", action="store_true",
+                        help="skip unit and simulation programs whose bytes and data have passed before")
     parser.add_argument("names", nargs="*", metavar="NAME", help="only the files and programs whose name contains it")
     options = parser.parse_args()
     preset, possible = PRESETS[options.sanitize]
@@ -96,7 +100,8 @@ def main():
     else:
         signal.signal(signal.SIGINT, signal.SIG_DFL)  # the jobs' namespaces end with this process
     step(f"{len(jobs)} test files and programs, {pool.worker_count()} at a time; output in {folder / 'reports'}")
-    count = pool.run_all(jobs, folder / "reports", {**os.environ, **SANITIZER_OPTIONS.get(preset, {})}, step)
+    count = pool.run_all(jobs, folder / "reports", {**os.environ, **SANITIZER_OPTIONS.get(preset, {})}, step,
+                         cache.Cache(cache.default_folder() / preset) if options.cached else None)
     count.failed += not_installed
     if options.no_skips and count.skipped:
         count.failed.append("--no-skips: tests were skipped")
@@ -105,7 +110,7 @@ def main():
     for failed in count.failed:
         print(f"failed: {failed}")
     print(count)
-    return 1 if count.failed or not count.passed else 0
+    return 1 if count.failed or not (count.passed or count.cached) else 0
 
 
 if __name__ == "__main__":

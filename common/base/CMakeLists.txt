@@ -17,7 +17,9 @@ add_library(moldau_one_thread OBJECT one_thread.cc)
 target_compile_options(moldau_one_thread PRIVATE -fno-sanitize=all)
 add_library(moldau_source_tree STATIC source_tree.cc)
 target_link_libraries(moldau_source_tree PRIVATE moldau_options)
-target_compile_definitions(moldau_source_tree PRIVATE MOLDAU_SOURCE_TREE="${CMAKE_SOURCE_DIR}")
+file(REAL_PATH ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} programs)
+file(RELATIVE_PATH source_tree ${programs} ${CMAKE_SOURCE_DIR})
+target_compile_definitions(moldau_source_tree PRIVATE MOLDAU_SOURCE_TREE="${source_tree}")
 
 add_subdirectory(sim)
 

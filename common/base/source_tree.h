@@ -4,8 +4,11 @@
 
 namespace base {
 
-/// For tests: the absolute location of `path` in the source tree. Test files are compiled without
-/// absolute paths, so that checkouts can share compiled objects.
+/// For tests: the absolute location of `path` in the source tree. Test programs contain no absolute
+/// paths, so that checkouts can share compiled objects and results.
+///
+/// A test must reach every file and folder of the tree through this function. It appends `path` to
+/// the file $MOLDAU_DATA_LIST, from which CI learns which changes require the test to run again.
 std::filesystem::path source_tree(std::string_view path);
 
 }  // namespace base

@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from tests.conformance import suite, verdict
 from tests.harness import namespaces
 from tests.harness.paths import BINARY, ROOT
-from tests.runner.pool import CPUS
+from tests.harness.usage import CPUS
 from tests.support.registries import Skip
 
 STARTED = time.monotonic()

@@ -5,6 +5,8 @@ import os
 import pathlib
 from typing import NamedTuple
 
+CPUS = len(os.sched_getaffinity(0))
+
 
 class ThreadUsage(NamedTuple):
     name: str  # the kernel keeps its first 15 characters

@@ -2,15 +2,15 @@
 
 import collections
 import concurrent.futures
-import os
 import pathlib
 from collections.abc import Callable, Mapping, Sequence
 
 from tests.harness import namespaces, ports
+from tests.harness.usage import CPUS
+from tests.runner.cache import Cache
 from tests.runner.job import Job, Outcome, run
 from tests.runner.results import Count
 
-CPUS = len(os.sched_getaffinity(0))
 JOBS_PER_CPU = 3
 PROGRESS_SECONDS = 15
 # Jobs that count as several. The load of test_chaos does not slow down on a busy machine; its cluster falls behind.
@@ -33,19 +33,19 @@ def next_job(pending: Sequence[Job], running: Sequence[Job], cpus: int = CPUS) -
 
 
 def run_all(jobs: Sequence[Job], reports: pathlib.Path, environment: Mapping[str, str],
-            progress: Callable[[str], None]) -> Count:
+            progress: Callable[[str], None], cache: Cache | None) -> Count:
     reports.mkdir(parents=True, exist_ok=True)
     pending, idle = list(jobs), list(range(worker_count()))
     running: dict[concurrent.futures.Future[Outcome], tuple[Job, int]] = {}
     cpu_seconds: dict[str, float] = collections.defaultdict(float)
-    total = Count()
+    total, run_job = Count(), cache.run if cache else run
     with concurrent.futures.ThreadPoolExecutor(len(idle)) as threads:
         while pending or running:
             while idle and (job := next_job(pending, [job for job, _ in running.values()])):
                 pending.remove(job)
                 worker = idle.pop()
                 port_range = {ports.RANGE_VARIABLE: str(worker + 1)} if namespaces.why_unavailable() else {}
-                running[threads.submit(run, job, reports, {**environment, **port_range})] = job, worker
+                running[threads.submit(run_job, job, reports, {**environment, **port_range})] = job, worker
             done, _ = concurrent.futures.wait(running, PROGRESS_SECONDS, concurrent.futures.FIRST_COMPLETED)
             if not done:
                 progress(f"running {', '.join(job.name for job, _ in running.values())}")

@@ -11,14 +11,17 @@ class Count:
     passed: int = 0
     failed: list[str] = dataclasses.field(default_factory=list)
     skipped: list[str] = dataclasses.field(default_factory=list)  # each with its reason
+    cached: int = 0  # passed in an earlier run, and not run again
 
     def add(self, other: "Count") -> None:
         self.passed += other.passed
         self.failed += other.failed
         self.skipped += other.skipped
+        self.cached += other.cached
 
     def __str__(self) -> str:
-        return f"{self.passed} passed, {len(self.failed)} failed, {len(self.skipped)} skipped"
+        counts = f"{self.passed} passed, {len(self.failed)} failed, {len(self.skipped)} skipped"
+        return f"{counts}, {self.cached} cached" if self.cached else counts
 
 
 def from_junit(report: pathlib.Path) -> Count:
