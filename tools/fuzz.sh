@@ -23,25 +23,29 @@ if ((!${#targets[@]})); then
 fi
 cmake --build build/fuzz --target "${targets[@]}"
 mkdir -p build/fuzz/crashes
-passed=0 failed=0
-for target in "${targets[@]}"; do
-    name=${target#fuzz_}
-    kept=tests/fuzz/corpus/$name
-    found=build/fuzz/corpus/$name
-    mkdir -p "$found"
-    folders=("$found")
+
+# Prints one target's result in one piece, because the targets run side by side, and leaves a mark if it passed.
+fuzz() {
+    local target=$1 name=${1#fuzz_} result
+    local kept=tests/fuzz/corpus/$name log=build/fuzz/$target.log folders=("build/fuzz/corpus/$name")
+    mkdir -p "${folders[0]}"
     if [[ -d $kept ]]; then folders+=("$kept"); fi
-    printf '==> [%3ds] %s for %s s\n' "$SECONDS" "$target" "$seconds"
     if "build/fuzz/$target" -max_total_time="$seconds" -timeout=10 -rss_limit_mb=2048 \
-        -print_final_stats=1 -artifact_prefix="build/fuzz/crashes/$name-" "${folders[@]}" \
-        >"build/fuzz/$target.log" 2>&1; then
-        passed=$((passed + 1))
-        sed -nE 's/^stat::(number_of_executed_units|average_exec_per_sec): +/    \1 /p' \
-            "build/fuzz/$target.log"
+        -print_final_stats=1 -artifact_prefix="build/fuzz/crashes/$name-" "${folders[@]}" >"$log" 2>&1; then
+        touch "build/fuzz/$target.passed"
+        result=$(sed -nE 's/^stat::(number_of_executed_units|average_exec_per_sec): +/    \1 /p' "$log")
     else
-        failed=$((failed + 1))
-        tail -n 40 "build/fuzz/$target.log"
+        result=$(tail -n 40 "$log")
     fi
-done
-printf '%d passed, %d failed, 0 skipped\n' "$passed" "$failed"
-((!failed))
+    printf '==> %s for %s s\n%s\n' "$target" "$seconds" "$result"
+}
+
+export -f fuzz
+export seconds
+rm -f build/fuzz/*.passed
+printf '==> [%3ds] %d targets, %d at a time\n' "$SECONDS" "${#targets[@]}" "$(nproc)"
+# shellcheck disable=SC2016  # the inner shell expands it
+printf '%s\n' "${targets[@]}" | xargs -P "$(nproc)" -n 1 bash -c 'fuzz "$1"' bash
+passed=$(find build/fuzz -maxdepth 1 -name '*.passed' | wc -l)
+printf '%d passed, %d failed, 0 skipped\n' "$passed" $((${#targets[@]} - passed))
+((passed == ${#targets[@]}))
