@@ -7,9 +7,11 @@ import shlex
 
 import pytest
 
+from tests.harness import versions
 from tests.harness.paths import ROOT
 from tests.support.skips import require_namespaces
-from tools.qualify.revision import git
+from tools.qualify.results import Results, Status
+from tools.qualify.revision import Revision, git
 from tools.qualify.run import main, next_stage
 from tools.qualify.stages import COUNTS, RELEASES, STAGES, Network, Stage
 
@@ -30,6 +32,10 @@ def commit(root: pathlib.Path, path: str, text: str) -> None:
 def row(root: pathlib.Path, name: str) -> str:
     lines = (root / "docs/evidence.md").read_text().replace("| ", "|").replace(" |", "|").splitlines()
     return next(line for line in lines if line.startswith(f"|{name}|"))
+
+
+def statuses(root: pathlib.Path, stages: list[Stage]) -> list[Status]:
+    return list(map(Results(Revision.head_of(root)).status, stages))
 
 
 def logs(root: pathlib.Path) -> set[str]:
@@ -74,6 +80,37 @@ def test_a_change_of_code_or_command_makes_a_result_stale(root):
     main(["--only", "bad"], root, [GOOD, BAD])
     assert "|stale|" in row(root, "good")
     assert main([], root, [GOOD]) == 0 and "|8 passed|" in row(root, "good")
+
+
+def test_a_change_of_its_own_folder_repeats_only_that_stage(root):
+    stages = [fake(name, "cat code", inputs=(f"tests/{name}/*",)) for name in "ab"]
+    (root / "tests/a").mkdir(parents=True)
+    assert main([], root, stages) == 0
+    for change in ("new", "changed"):
+        commit(root, "tests/a/script.sh", change)
+        assert statuses(root, stages) == [Status.STALE, Status.PASSED]
+        assert main([], root, stages) == 0
+    (root / "tests/a/script.sh").chmod(0o755)
+    commit(root, "README.md", "new")
+    assert statuses(root, stages) == [Status.STALE, Status.PASSED]
+
+
+@pytest.mark.parametrize(("packages", "java", "status"), [
+    ({"g++": "12.2", "kcat": "1.7"}, "17", Status.PASSED),
+    ({"g++": "12.2", "kcat": "1.7", "vim": "9", "chromium-driver": "2", "jq": "1"}, "17", Status.PASSED),
+    ({"g++": "12.2"}, "17", Status.PASSED),
+    ({"g++": "12.3", "kcat": "1.7"}, "17", Status.STALE),
+    ({"g++": "12.2", "kcat": "1.8"}, "17", Status.STALE),
+    ({"g++": "12.2", "kcat": "1.7"}, "21", Status.STALE),
+], ids=["same", "unused", "not-installed", "compiler", "client", "java"])
+def test_another_version_of_a_tool_makes_a_result_stale(root, monkeypatch, packages, java, status):
+    monkeypatch.setattr(versions, "packages", lambda: {"g++": "12.2", "kcat": "1.7", "vim": "8",
+                                                       "chromium-driver": "1"})
+    monkeypatch.setattr(versions, "tools", lambda: {"java": "17"})
+    assert main([], root, [GOOD]) == 0
+    monkeypatch.setattr(versions, "packages", lambda: packages)
+    monkeypatch.setattr(versions, "tools", lambda: {"java": java})
+    assert statuses(root, [GOOD]) == [status]
 
 
 def test_a_stage_sees_only_the_commit(root, monkeypatch):

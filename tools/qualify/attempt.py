@@ -12,6 +12,7 @@ import time
 
 from tests.harness import namespaces
 from tests.harness.children import spawn
+from tests.harness.usage import CPUS
 from tools.qualify.page import picture_path
 from tools.qualify.results import Result
 from tools.qualify.revision import Revision
@@ -60,8 +61,7 @@ class Attempt:
         if self.stage.picture:
             self._replace_picture()
         return Result(self.stage.command, self.revision.commit, not failure,
-                      "; ".join(filter(None, (failure, summary))), self.revision.code, seconds,
-                      len(os.sched_getaffinity(0)))
+                      "; ".join(filter(None, (failure, summary))), self.revision.key_of(self.stage), seconds, CPUS)
 
     def _failure(self, exit_code: int | None, summary: str) -> str:
         if exit_code is None:

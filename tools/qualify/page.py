@@ -8,8 +8,8 @@ from tools.qualify.stages import Stage
 
 INTRODUCTION = """# Evidence
 
-[`./dev qualify`](testing.md#qualify-a-commit) generates this page. The commits of passed stages differ only in docs;
-a *stale* result is of other code. See also [what is not covered](testing.md#not-covered).
+[`./dev qualify`](testing.md#qualify-a-commit) generates this page. A result is *stale* once a file or a tool that
+its stage uses has changed. See also [what is not covered](testing.md#not-covered).
 """
 
 

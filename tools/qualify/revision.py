@@ -2,11 +2,12 @@
 
 import dataclasses
 import hashlib
+import json
 import pathlib
-import re
 import subprocess
 
-DOCS = re.compile(r"docs/.*|bench/results/.*|.*\.md")
+from tools.qualify.inputs import is_input
+from tools.qualify.stages import Stage
 
 
 def git(folder: pathlib.Path, *arguments: str) -> str:
@@ -17,14 +18,22 @@ def git(folder: pathlib.Path, *arguments: str) -> str:
 class Revision:
     root: pathlib.Path
     commit: str
-    code: str  # a digest of all files but the docs; unlike a diff, it needs no history
+    files: dict[str, str]  # by path: the mode and hash of each file
+    _keys: dict[Stage, str] = dataclasses.field(default_factory=dict)
 
     @classmethod
     def head_of(cls, root: pathlib.Path) -> "Revision":
         commit = git(root, "rev-parse", "HEAD").strip()
-        entries = git(root, "ls-tree", "-rz", commit).split("\0")
-        code = "\0".join(entry for entry in entries if not DOCS.fullmatch(entry.partition("\t")[2]))
-        return cls(root, commit, hashlib.sha256(code.encode()).hexdigest()[:16])
+        entries = (entry.partition("\t") for entry in git(root, "ls-tree", "-rz", commit).split("\0") if entry)
+        return cls(root, commit, {path: content for content, _, path in entries})
+
+    def key_of(self, stage: Stage) -> str:
+        """Returns a digest of the stage's inputs and of how it is judged. Unlike a diff, it needs no history."""
+        if stage not in self._keys:
+            inputs = [entry for entry in self.files.items() if is_input(entry[0], stage.inputs)]
+            judged = [stage.command, stage.timeout_minutes, stage.summary, stage.network.name, stage.may_skip_tests]
+            self._keys[stage] = hashlib.sha256(json.dumps([judged, inputs]).encode()).hexdigest()[:16]
+        return self._keys[stage]
 
     def check_out(self, folder: pathlib.Path) -> None:
         """Undoes an earlier stage's changes, but keeps its build and downloads."""

@@ -17,46 +17,71 @@ class Stage:
     command: str
     timeout_minutes: float  # allows for a first build on two cores
     summary: str  # a regular expression for the parts of its output that the page quotes
+    inputs: tuple[str, ...] = ()  # the files that it uses beside the product (inputs.py)
     network: Network = Network.DOWNLOADS
     picture: str = ""  # an SVG file that it writes
     may_skip_tests: bool = False
+    packages: tuple[str, ...] = ("build", "test")  # the groups of tools/packages.txt that it installs
 
 
 FAULTS, KAFKA, INSTALLATION = "Faults", "Kafka's clients and tests", "Installation and docs"
 COUNTS = r"(?:\d+ failed, )?\d+ passed(?:, \d+ \w+)*"
 LAST_COUNTS = r"^\d+ passed, \d+ failed, \d+ skipped$"
-RELEASES = {"0.1.0": "74dc65d", "0.2.0": "5539d943", "0.3.0": "bfd483c5"}
+RELEASES = {"0.1.0": "74dc65d", "0.2.0": "5539d943", "0.3.0": "bfd483c5", "0.4.0": "2c041d2f"}
+
+SUPPORT = ("tests/support/*", "tests/clients/go/*")
+CLIENTS = (*SUPPORT, "tests/clients/*")
+PROGRAMS = (*CLIENTS, "tests/programs/*", "tests/twin/*")
+PYTEST = ("tests/cluster/__init__.py", "tests/cluster/conftest.py")
+PAGES = (*PYTEST, "tests/cluster/docs/*")  # runs the commands of a page
+# ./dev test has only checks of style for the folders that are left out.
+ALL_TESTS = ("*", "!tests/kubernetes/*", "!tests/artifacts/*")
 
 
 def program(name: str, summary: str) -> Stage:
-    return Stage(f"programs-{name}", KAFKA, f"./dev program {name} --minutes 5", 50, summary, Network.PORTS)
+    return Stage(f"programs-{name}", KAFKA, f"./dev program {name} --minutes 5", 50, summary, PROGRAMS, Network.PORTS)
 
 
 def upgrade(name: str, arguments: str) -> Stage:
     return Stage(f"upgrade-{name}", "Upgrades", f"./dev upgrade {arguments}", 75,
-                 r"metadata level \d+ becomes \d+|\d+ acknowledged(?=, \d+ refused)|no anomaly|ANOMALIES.*",
-                 Network.OWN)
+                 r"metadata level \d+ (?:becomes \d+|is the highest)|\d+ acknowledged(?=, \d+ refused)|no anomaly"
+                 r"|ANOMALIES.*", (*SUPPORT, "tests/upgrade/*"), Network.OWN)
 
 
 STAGES = (
-    Stage("soak", "Soak", "./dev soak --minutes 90", 160, r"(?<=^soak: ).*", Network.OWN, "build/soak/soak.svg"),
-    Stage("docs", INSTALLATION, "./dev docs", 90, COUNTS),
-    Stage("bucket", FAULTS, "./dev bucket", 60, COUNTS, Network.PORTS),
+    Stage("soak", "Soak", "./dev soak --minutes 90", 160, r"(?<=^soak: ).*",
+          (*SUPPORT, "tests/soak/*", "bench/__init__.py", "bench/common/*", "bench/suite/*"), Network.OWN,
+          "build/soak/soak.svg", packages=("build", "test", "soak")),
+    Stage("docs", INSTALLATION, "./dev docs", 90, COUNTS, (*CLIENTS, *PAGES, "README.md", "docs/*.md", "examples/*"),
+          packages=("build", "test", "docs")),
+    Stage("bucket", FAULTS, "./dev bucket", 60, COUNTS, (*PROGRAMS, *PYTEST, "tests/cluster/bucket/*"), Network.PORTS),
     program("word-count", r"\d+ updates of \d+ words|all counts are right"),
     program("connect", r"all \d+ numbers are there.*"),
     program("flink", r"[\w-]+: of \d+ orders .*"),
     program("transactions", r"each client was given \d+ orders|[\w-]+: \d+ transactions committed"),
-    Stage("link", KAFKA, "./dev link --minutes 5", 90, rf"{COUNTS}|each of \d+ orders .*", Network.PORTS),
+    Stage("link", KAFKA, "./dev link --minutes 5", 90, rf"{COUNTS}|each of \d+ orders .*",
+          (*PROGRAMS, *PYTEST, "tests/cluster/link/*", "tests/cluster/grpc/*", "tests/cluster/replication/*",
+           "tests/cluster/storage/*", "tests/cluster/transactions/*", "examples/grpc/*", "docs/metrics.md"),
+          Network.PORTS),
     *(upgrade(release, commit) for release, commit in RELEASES.items()),
     # The first release can't be secured.
     *(upgrade(f"secured-{release}", f"{commit} --secure") for release, commit in list(RELEASES.items())[1:]),
     Stage("chaos", FAULTS, "./dev chaos --minutes 20 --rate 300", 75, r"^Nothing was lost[^\n]*there|--seed \d+",
-          Network.OWN),
-    Stage("kubernetes", "Kubernetes", "./dev kubernetes", 90, COUNTS),
-    Stage("twin", KAFKA, "./dev twin", 120, r"^\d+ cells: .*"),
-    Stage("conformance", KAFKA, "./dev conformance", 120, r"\d+ passed, \d+ listed failures.*"),
-    Stage("simulations", "Simulations", "./dev search --minutes 30", 90, r"^no failure in \d+ seeds"),
-    Stage("fuzz", "Simulations", "./dev fuzz 60", 120, LAST_COUNTS),
-    Stage("release", INSTALLATION, "./dev release", 120, COUNTS, Network.PORTS),
-    Stage("fresh", INSTALLATION, "./dev fresh --ccache", 180, rf"{LAST_COUNTS}|debian-12 passed", may_skip_tests=True),
+          ("tools/chaos.sh",), Network.OWN),
+    Stage("kubernetes", "Kubernetes", "./dev kubernetes", 90, COUNTS,
+          (*PROGRAMS, *PAGES, "tests/kubernetes/*", "tests/deploy/*", "tools/image.sh",
+           "docs/runbooks/lost-majority.md"), packages=("build", "test", "kubernetes")),
+    Stage("twin", KAFKA, "./dev twin", 120, r"^\d+ cells: .*", (*PROGRAMS, "docs/compatibility.md")),
+    Stage("conformance", KAFKA, "./dev conformance", 120, r"\d+ passed, \d+ listed failures.*",
+          (*PROGRAMS, "tests/conformance/*")),
+    Stage("simulations", "Simulations", "./dev search --minutes 30", 90, r"^no failure in \d+ seeds",
+          (*CLIENTS, "tools/search.py", "tests/runner/*", "tests/replication/*", "tests/scripts/*", "*sim_test.cc")),
+    Stage("fuzz", "Simulations", "./dev fuzz 60", 120, LAST_COUNTS, ("tools/fuzz.sh", "tests/fuzz/*"),
+          packages=("build", "clang")),
+    Stage("release", INSTALLATION, "./dev release", 120, COUNTS,
+          (*PROGRAMS, *PAGES, "tools/release/*", "tools/image.sh", "tools/root.sh", "tests/artifacts/*",
+           "tests/deploy/*", "README.md", "docs/python.md", ".github/*"),
+          Network.PORTS, packages=("build", "test", "release", "arm64", "fresh")),
+    Stage("fresh", INSTALLATION, "./dev fresh --ccache", 180, rf"{LAST_COUNTS}|debian-12 passed", ALL_TESTS,
+          may_skip_tests=True, packages=("build", "test", "fresh")),
 )
