@@ -6,13 +6,17 @@ import itertools
 import json
 import pathlib
 import tarfile
+from collections.abc import Callable
 from typing import Any
 
+from tests.harness.command import CommandResult
 from tests.harness.local import Cluster
 from tests.harness.waiting import wait_until
 from tests.released import (
     sample_access,
+    sample_bucket,
     sample_compaction,
+    sample_deletion,
     sample_groups,
     sample_journal,
     sample_link,
@@ -37,7 +41,9 @@ LARGEST_OPTION_BYTES = 30_000
 BROKER_KIND = 4
 DELETED = 12
 OPTIONS = ("--set=balancer.enable=false",  # a sample records where its replicas are
-           *sample_access.OPTIONS, *sample_compaction.OPTIONS, *sample_groups.OPTIONS, *sample_transactions.OPTIONS)
+           "--set=log.retention.check.interval.ms=500",  # tiered segments leave the disk soon
+           *sample_access.OPTIONS, *sample_bucket.OPTIONS, *sample_compaction.OPTIONS, *sample_deletion.OPTIONS,
+           *sample_groups.OPTIONS, *sample_transactions.OPTIONS)
 
 
 def write(folder: pathlib.Path, scratch: pathlib.Path) -> None:
@@ -46,13 +52,15 @@ def write(folder: pathlib.Path, scratch: pathlib.Path) -> None:
         for end in ENDS:
             cluster = Cluster(scratch / f"{nodes}-{end}", nodes)
             try:
+                sample_bucket.create(cluster)
                 cluster.start(*OPTIONS)
                 fill(cluster)
                 producer = produce_numbered(cluster)
                 sample = {"producer": producer, "told": tell(cluster), "compacted": sample_compaction.write(cluster),
                           "schemas": sample_schemas.write(cluster), "groups": sample_groups.write(cluster),
                           "access": sample_access.write(cluster), "transactions": sample_transactions.write(cluster),
-                          "link": sample_link.write(cluster, scratch / f"{nodes}-{end}-source")}
+                          "link": sample_link.write(cluster, scratch / f"{nodes}-{end}-source"),
+                          "deleted": sample_deletion.write(cluster), "bucket": sample_bucket.write(cluster)}
                 synced_sizes = sample_journal.write(cluster)
                 if end == "stopped":
                     cluster.local("stop")
@@ -163,12 +171,18 @@ def tell(cluster: Cluster) -> dict[str, Any]:
                     "config": configured(topic),
                     "partitions": [[p["partition"], sorted(p["replicas"]), p["start"], p["high_watermark"]]
                                    for p in topic["partitions"]]} for topic in describe("topic", *TOPICS)],
+        **records_and_offsets(cluster),
+        "broker": describe("broker", "0")["config"][BROKER_OPTION]["value"],
+    }
+
+
+def records_and_offsets(cluster: Callable[..., CommandResult]) -> dict[str, Any]:
+    return {
         "records": {topic: sorted(cluster("consume", topic, "-e", "-o", "json").json_lines,
                                   key=lambda record: (record["partition"], record["offset"]))
                     for topic in TOPICS},
         "groups": {group["group"]: [[p["topic"], p["partition"], p["committed"]] for p in group["partitions"]]
-                   for group in describe("group", "audit", "billing")},
-        "broker": describe("broker", "0")["config"][BROKER_OPTION]["value"],
+                   for group in cluster("group", "describe", "audit", "billing", "-o", "json").json},
     }
 
 
@@ -178,8 +192,9 @@ def pack(cluster: Cluster, sample: dict[str, Any], path: pathlib.Path) -> None:
         about = tarfile.TarInfo("sample.json")
         about.size = len(text)
         packed.addfile(about, io.BytesIO(text))
-        for node in range(cluster.brokers):
-            packed.add(cluster.folder / f"broker-{node}/data", f"broker-{node}/data")
+        data = [f"broker-{node}/data" for node in range(cluster.brokers)]
+        for name in (*data, sample_bucket.BUCKET, sample_bucket.KEY):
+            packed.add(cluster.folder / name, name)
 
 
 def unpack(path: pathlib.Path, folder: pathlib.Path) -> tuple[Cluster, dict[str, Any]]:

@@ -4,11 +4,14 @@ import base64
 
 import pytest
 
+from tests.cluster.bucket import tiered
 from tests.harness.command import OK
 from tests.harness.waiting import wait_until
 from tests.released import (
     sample_access,
+    sample_bucket,
     sample_compaction,
+    sample_deletion,
     sample_groups,
     sample_journal,
     sample_link,
@@ -23,6 +26,8 @@ from tests.support.web import Metrics
 
 OPTIONS = ("--set=offsets.retention.minutes=2147483647",  # what was committed is as old as the release
            *samples.OPTIONS)
+RELEASES_WITH_BACKUPS = sorted({path.parent.name for path in HERE.glob("*/*.tar.xz")}
+                               - {"74dc65d", "5539d943", "bfd483c5"})
 
 
 @pytest.mark.parametrize("path", sorted(HERE.glob("*/*.tar.xz")),
@@ -36,6 +41,9 @@ def test_data_of_a_release_opens_whole_and_is_compacted(path, tmp_path):
         assert not list(missing(sample["told"], tell(cluster)))
         retry_is_known(cluster, **sample["producer"])
         is_compacted(cluster, "ledger", sample["told"]["records"]["ledger"])
+        if "bucket" in sample:  # from 0.4.0 on
+            sample_bucket.check(cluster, sample["bucket"])
+            sample_deletion.check(cluster, sample["deleted"])
         if "link" in sample:  # from 0.3.0 on
             has_links_schemas_and_new_groups(cluster, sample)
         if "transactions" in sample:  # from 0.2.0 on
@@ -43,6 +51,19 @@ def test_data_of_a_release_opens_whole_and_is_compacted(path, tmp_path):
         continues_with_the_consumer_protocol(cluster, "billing", sample["told"]["groups"]["billing"])
     finally:
         cluster.close()
+
+
+@pytest.mark.parametrize("release", RELEASES_WITH_BACKUPS)
+def test_a_backup_of_a_release_restores_its_cluster(release, tmp_path):
+    cluster, sample = unpack(HERE / release / "3-killed.tar.xz", tmp_path / "cluster")
+    with sample_bucket.blank_nodes(cluster.folder, tmp_path) as site:
+        for option in sample_access.OPTIONS:
+            site.configure(option.removeprefix("--set="))
+        site.restore()
+        assert site.consume(sample_bucket.TOPIC) == tiered.values(0, sample["bucket"]["records"])
+        restored = samples.records_and_offsets(site)
+        assert not list(missing({name: sample["told"][name] for name in restored}, restored))
+        assert not list(missing(sample["access"], sample_access.listed(site)))
 
 
 def has_the_later_features(cluster, sample):
