@@ -6,7 +6,7 @@
 namespace base {
 
 std::filesystem::path source_tree(std::string_view path) {
-    if (const char* list = std::getenv("MOLDAU_DATA_LIST")) {
+    if (const char* list = std::getenv("TEST_DATA_LIST")) {
         std::ofstream file(list, std::ios::app);
         // A path that is missing from the list would let CI skip a test whose data has changed.
         if (!(file << path << std::endl)) std::abort();

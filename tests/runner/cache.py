@@ -85,7 +85,7 @@ class Cache:
         if passed := self._passed_before(job, key):
             return Outcome(Count(cached=passed), "", 0, 0)
         with tempfile.NamedTemporaryFile("r", encoding="utf-8") as data_list:
-            outcome = jobs.run(job, reports, {**variables, "MOLDAU_DATA_LIST": data_list.name})
+            outcome = jobs.run(job, reports, {**variables, "TEST_DATA_LIST": data_list.name})
             data = {name: data_digest(self.root / name) for name in set(data_list.read().splitlines())}
         # An edit during the run may have come too late for it.
         inputs = [pathlib.Path(job.command[0]), *(file for name in data for file in files_at(self.root / name))]
