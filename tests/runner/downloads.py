@@ -1,6 +1,8 @@
 """Installs what tests take from package registries. The tests themselves run without a network."""
 
 import concurrent.futures
+import functools
+import sys
 from collections.abc import Callable, Sequence
 
 from tests.clients.run import CLIENTS
@@ -39,3 +41,8 @@ def install(groups: Sequence[str], progress: Callable[[str], None]) -> list[str]
                 if not isinstance(error, registries.Skip):
                     failures.append(f"the installation of {name}")
     return failures
+
+
+if __name__ == "__main__":
+    # .ci/run installs everything while the product compiles.
+    sys.exit(bool(install(list(INSTALLERS), functools.partial(print, flush=True))))

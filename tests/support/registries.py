@@ -36,6 +36,8 @@ GO_TOOLCHAINS = {
 GO_FLAGS = ["-trimpath", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-s -w"]
 GO_ENVIRONMENT = {"CGO_ENABLED": "0", "GOROOT": "", "GOTOOLCHAIN": "local", "GOWORK": "off", "GOGC": "off",
                   "GOMEMLIMIT": "1GiB"}
+# Maven exits before the optimizing compiler would pay.
+MAVEN_ENVIRONMENT = {"MAVEN_OPTS": f"-XX:TieredStopAtLevel=1 {os.environ.get('MAVEN_OPTS', '')}"}
 
 
 class Skip(Exception):
@@ -48,7 +50,7 @@ def install_step(command, cwd=None, environment=None):
     with open(BUILD / "installing.lock", "w", encoding="ascii") as turn:
         fcntl.flock(turn, fcntl.LOCK_EX)
         done = subprocess.run(command, cwd=cwd, capture_output=True, text=True, timeout=900,
-                              env={**os.environ, **(environment or {})})
+                              env={**os.environ, **MAVEN_ENVIRONMENT, **(environment or {})})
     if done.returncode == 0:
         return
     said = (done.stdout + done.stderr).strip()
