@@ -9,6 +9,7 @@ from collections.abc import Iterable, Sequence
 
 from tests.harness import versions
 from tests.harness.paths import ROOT
+from tools.declared import rows
 
 # Every other file belongs to the product or to its build, and is an input of all stages.
 NOT_PRODUCT = ("tests/*", "bench/*", "examples/*", "tools/*", "docs/*", "*.md", "*_test.cc", ".ci/*", ".github/*",
@@ -39,7 +40,6 @@ def is_input(path: str, own: Sequence[str]) -> bool:
 
 def tool_versions(groups: Sequence[str]) -> dict[str, str]:
     """Returns what is installed of the packages in these groups of tools/packages.txt, and Java, Node and Go."""
-    rows = (line.split() for line in (ROOT / "tools/packages.txt").read_text(encoding="utf-8").splitlines())
-    declared = [*INDIRECT_PACKAGES, *(row[1] for row in rows if row and row[0] in groups)]
+    declared = [*INDIRECT_PACKAGES, *(row[1] for row in rows(ROOT / "tools/packages.txt") if row[0] in groups)]
     return versions.tools() | {name: version for name, version in versions.packages().items()
                                if matches(name, declared) and not matches(name, UNUSED_PACKAGES)}

@@ -71,12 +71,12 @@ Result<uint64_t> find_seed(Mutant mutant, int number, int& active, RunMutant& ru
         return noticed(mutant, number, active, run);
     });
     if (!found)
-        return absl::NotFoundError("none of " + std::to_string(tried) +
-                                   " seeds notices it; try others with --seeds A..B, or make the "
-                                   "simulation reach the fault");
+        return not_found("none of " + std::to_string(tried) +
+                         " seeds notices it; try others with --seeds A..B, or make the "
+                         "simulation reach the fault");
     if (noticed(mutant, 0, active, run))
-        return absl::InternalError("seed " + std::to_string(*found) +
-                                   " fails without the mutant; fix that first");
+        return internal("seed " + std::to_string(*found) +
+                        " fails without the mutant; fix that first");
     return *found;
 }
 
