@@ -213,7 +213,7 @@ endfunction()
 # moldau_library(storage [SOURCES log.cc ...] [COLD dump.cc ...] [APART FILE...] [UNITS ...] [COLD_UNITS ...]
 #                DEPS base io ...)
 # APART is for files that must be objects of their own. UNITS splits SOURCES by folder, as moldau_together describes,
-# and COLD_UNITS splits COLD. Split a unit that takes over 40 s to compile, but no further: each unit adds several
+# and COLD_UNITS splits COLD. Split a unit that takes over 50 s to compile, but no further: each unit adds several
 # seconds to the first build.
 function(moldau_library name)
     cmake_parse_arguments(arg "" "" "SOURCES;COLD;APART;UNITS;COLD_UNITS;DEPS" ${ARGN})
