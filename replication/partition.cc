@@ -2,7 +2,6 @@
 #include "replication/partition.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <utility>
 #include <variant>
 
@@ -19,8 +18,6 @@ using kafka::ErrorCode;
 
 namespace {
 
-constexpr int64_t checkpoint_interval_ms = 5000;
-constexpr base::InstantMs take_again_after_ms = 1000;
 /// What is not urgent is seen to after so many, such as memory that can be given back.
 constexpr uint8_t most_ticks_at_rest = 15;
 
@@ -30,18 +27,21 @@ Partition::Partition(std::unique_ptr<storage::Log> log, io::Shards& shards, io::
                      const Identity& identity, const Options& options, Exchange& exchange,
                      Proposals& proposals, std::shared_ptr<LogDir> dir)
     : id_(identity.id),
-      self_(identity.self.id),
       log_(std::move(log)),
+      tier_({id_, identity.self.id, *log_, replica_, failure_, suspect_}),
       view_(*log_, tier_),
-      shards_(shards),
       shard_(shard),
       options_(options),
       exchange_(exchange),
       proposals_(proposals),
       dir_(std::move(dir)),
-      session_end_(identity.session_end),
+      session_(identity.session_end),
       replica_(identity.self, replica_options(options), view_, log_->stored_high_watermark()),
-      alive_(std::make_shared<Partition*>(this)) {
+      alive_(std::make_shared<Partition*>(this)),
+      syncer_(id_, *log_, delayed_.produces, shards, shard, alive_,
+              [this](const base::Status& status) { synced(status); }) {
+    syncer_.set_dir(dir_.get());
+    syncer_.set_write_caching(options.write_caching);
     if (log_->repair().last_damaged())
         (void)replica_.set_damaged(true, shard_.now());  // it has no role yet
 }
@@ -68,6 +68,17 @@ void Partition::assign(const replica::Assignment& to) {
     note(log_->health());
 }
 
+void Partition::assign_after_handover(const replica::Assignment& next, base::InstantMs deadline,
+                                      base::Function<void()> done) {
+    CHECK(shard_.here() && !handover_.in_progress());
+    if (!replica_.awaits_handover(next, answered_)) {
+        assign(next);
+        return done();
+    }
+    const auto apply = [this](const replica::Assignment& to) { assign(to); };
+    handover_.begin(shard_, replica_, events(), next, deadline, apply, std::move(done));
+}
+
 void Partition::registered(int64_t broker_epoch) {
     CHECK(shard_.here());
     carry_out(replica_.registered(broker_epoch));
@@ -82,51 +93,20 @@ void Partition::set_config(const storage::LogConfig& config, const Options& opti
     CHECK(shard_.here());
     options_ = options;
     log_->set_config(config);
-    schedule_sync();
+    syncer_.set_write_caching(options.write_caching);
+    syncer_.schedule();
     carry_out(replica_.set_options(replica_options(options), shard_.now()));
 }
 
 void Partition::set_in_session(bool in_session) {
     CHECK(shard_.here());
-    if (in_session_ && !in_session) session_lost_at_ = shard_.now();
-    in_session_ = in_session;
+    session_.set_active(in_session, shard_.now());
     turn_away_if_deposed();
-    wake_if_served_again();
-}
-
-bool Partition::in_session() const {
-    const auto in_order = std::memory_order_acquire;
-    return in_session_ && (!session_end_ || shard_.now() < session_end_->load(in_order));
-}
-
-bool Partition::cut_off() const {
-    if (in_session() || !leading()) return false;
-    // Another that still has all may have been elected, though it is in sync no more (KIP-966).
-    if (!replica_.enough_in_sync()) return true;
-    const auto& isr = replica_.row().isr;
-    return std::ranges::any_of(
-        isr, [this](BrokerId id) { return id != replica_.row().leader && !replica_.attached(id); });
-}
-
-bool Partition::may_be_deposed() const {
-    return replica_.resigns() || (cut_off() && has_followers()) || unconfirmed_for().count() > 0;
+    delayed_.set_served(served());
 }
 
 std::chrono::milliseconds Partition::unconfirmed_for() const {
-    // The streams of a leader that is cut off break within their keepalive's four seconds, of which
-    // the session's end has taken one at least. Counted from when this process learned of that end,
-    // because a paused process has not noticed broken streams either.
-    constexpr base::InstantMs streams_break_ms = 3000;
-    if (in_session() || !has_followers() || cut_off()) return {};
-    const auto waited = in_session_ ? 0 : shard_.now() - session_lost_at_;
-    return std::chrono::milliseconds(std::max<base::InstantMs>(streams_break_ms - waited, 0));
-}
-
-bool Partition::thawed() const {
-    constexpr base::InstantMs max_timer_delay_ms = 500;
-    if (!session_end_ || unconfirmed_for().count() == 0) return false;
-    const auto noticed_at = in_session_ ? shard_.now() : session_lost_at_;
-    return noticed_at - session_end_->load(std::memory_order_acquire) > max_timer_delay_ms;
+    return std::chrono::milliseconds(session_.unconfirmed_ms(replica_, shard_.now()));
 }
 
 /// What waits may wait for ever, and its client with it.
@@ -134,18 +114,10 @@ void Partition::turn_away_if_deposed() {
     const bool demoted = is_demoted();
     if (!demoted && !cut_off()) return;
     Ready ready;
-    fail_all(ErrorCode::not_leader_or_follower,
-             demoted ? "this leader has resigned because its disk is slow"
-                     : "this broker has lost its session with the controller",
-             ready);
-    ready.run();
-}
-
-/// A change of the role wakes whoever waits for it; this, what follows later: a leader accepts it.
-void Partition::wake_if_served_again() {
-    if (std::exchange(was_served_, served()) || !was_served_) return;
-    Ready ready;
-    fetches_.wake_all(ready.fetches);
+    delayed_.fail_all(ErrorCode::not_leader_or_follower,
+                      demoted ? "this leader has resigned because its disk is slow"
+                              : "this broker has lost its session with the controller",
+                      ready);
     ready.run();
 }
 
@@ -165,7 +137,7 @@ void Partition::receive(const replica::Message& message) {
 
 void Partition::receive(const replica::Offer& offer, base::View batches) {
     CHECK(shard_.here());
-    if (take_again_at_) return;
+    if (retries_.is_append_postponed()) return;
     const auto effects = replica_.offered(offer, shard_.now());
     carry_out(effects);
     if (!effects.append || !health().ok()) return;
@@ -175,18 +147,18 @@ void Partition::receive(const replica::Offer& offer, base::View batches) {
         if (!done.ok()) {
             if (!log_->health().ok()) return note(log_->health());
             if (dir_ && absl::IsResourceExhausted(done)) dir_->tell_refused(done);
-            else if (!std::exchange(append_fails_, true))
+            else if (retries_.set_appends_fail(true))
                 spdlog::error("{} failed to append replicated records at offset {}, retrying: {}",
                               label(), offer.from, base::message(done));
-            take_again_at_ = shard_.now() + take_again_after_ms;
+            retries_.postpone_append(shard_.now());
             return;
         }
-        unsynced_bytes_ += batches.size();
-        if (std::exchange(append_fails_, false))
+        syncer_.add_unsynced(batches.size());
+        if (retries_.set_appends_fail(false))
             spdlog::info("{} appending replicated records again", label());
     }
     carry_out(replica_.taken(offer));
-    schedule_sync();
+    syncer_.schedule();
 }
 
 void Partition::follower_lost(BrokerId id) {
@@ -199,6 +171,10 @@ void Partition::leader_lost() {
     carry_out(replica_.leader_lost(shard_.now()));
 }
 
+void Partition::set_archive(std::shared_ptr<set_aside::Archive> archive) {
+    set_aside_.set_archive(std::move(archive));
+}
+
 void Partition::tick() {
     CHECK(shard_.here());
     if (ticks_at_rest_ > 0 && undisturbed()) {
@@ -206,29 +182,23 @@ void Partition::tick() {
         return;
     }
     const bool was_undisturbed = undisturbed();  // first: other threads change it
-    if (take_again_at_ && *take_again_at_ <= shard_.now()) {
-        take_again_at_.reset();
-        leader_lost();
-    }
-    if (cut_again_at_ && *cut_again_at_ <= shard_.now()) {
-        cut_again_at_.reset();
-        carry_out(replica_.cut_done(shard_.now()));
-    }
-    unknown_producers_.expire(shard_.now());
+    if (retries_.pop_append(shard_.now())) leader_lost();
+    if (retries_.pop_cut(shard_.now())) carry_out(replica_.cut_done(shard_.now()));
+    producer_order_.expire(shard_.now());
     look_if_fit();
     if (dir_ && !options_.uses_reserve)
         carry_out(replica_.set_full(dir_->full() && !follows_to_free_space(), shard_.now()));
     if (dir_ && dir_->full() && writable()) {
         // While too few replicas have room, a restart could not find the high watermark again, and
         // neither consumers nor retention would get past the stored one.
-        stored_.at = -1;
+        checkpoints_.skip_interval();
         checkpoint(io::trusted_clock());
     }
     carry_out(replica_.tick(shard_.now()));
     turn_away_if_deposed();
-    wake_if_served_again();
+    delayed_.set_served(served());
     tell_compacted();
-    const bool rests = was_undisturbed && !take_again_at_ && !cut_again_at_ && replica_.at_rest();
+    const bool rests = was_undisturbed && !retries_.any_postponed() && replica_.at_rest();
     ticks_at_rest_ = rests ? most_ticks_at_rest : 0;
 }
 
@@ -277,14 +247,14 @@ void Partition::look_if_fit() {
 
 void Partition::carry_out(const replica::Effects& e) {
     ticks_at_rest_ = 0;
-    if (handover_) continue_handover();
+    if (handover_.in_progress()) handover_.poll(answered_);
     if (!failure_.ok()) return tell(e);
     Ready ready;
     if (e.role_changed) change_role(e, ready);
-    if (!e.isr_changes.empty()) log_isr(e.isr_changes);
+    if (!e.isr_changes.empty()) events().log_isr(e.isr_changes);
     if (e.too_few_in_sync)
-        fail_all(ErrorCode::not_enough_replicas_after_append,
-                 "fewer in-sync replicas than min.insync.replicas", ready);
+        delayed_.fail_all(ErrorCode::not_enough_replicas_after_append,
+                          "fewer in-sync replicas than min.insync.replicas", ready);
     const bool is_cut = e.cut && cut(*e.cut);
     if (e.start) {
         note(log_->advance_start(*e.start));
@@ -296,23 +266,25 @@ void Partition::carry_out(const replica::Effects& e) {
     }
     if (!health().ok()) return ready.run();
     if (e.high_watermark) {
-        produces_.complete_through(*e.high_watermark - 1, ready.writes);
-        fetches_.wake_uncommitted(*e.high_watermark, ready.fetches);
+        delayed_.produces.complete_through(*e.high_watermark - 1, ready.writes);
+        delayed_.fetches.wake_uncommitted(*e.high_watermark, ready.fetches);
         if (has_followers()) exchange_.grown(id_);
     }
-    if (!deletions_.empty()) deletions_.complete_through(replica_.low_watermark(), ready.writes);
+    if (!delayed_.deletions.empty())
+        delayed_.deletions.complete_through(replica_.low_watermark(), ready.writes);
     // It moves with the high watermark or the start of the log, but not with each.
-    if (fetches_.has_committed()) fetches_.wake_committed(last_stable_offset(), ready.fetches);
+    if (delayed_.fetches.has_committed())
+        delayed_.fetches.wake_committed(last_stable_offset(), ready.fetches);
     tell(e);
     if (is_cut) carry_out(replica_.cut_done(shard_.now()));
     ready.run();
-    wake_if_served_again();
+    delayed_.set_served(served());
 }
 
 /// What others are to know.
 void Partition::tell(const replica::Effects& e) {
     if (e.propose) {
-        log_proposal(*e.propose);
+        events().log_proposal(*e.propose);
         proposals_.propose(id_, *e.propose);
     }
     if (e.report) {
@@ -322,34 +294,36 @@ void Partition::tell(const replica::Effects& e) {
         proposals_.report(id_, *e.report);
     }
     for (const BrokerId follower : e.detached) exchange_.detach(id_, follower);
-    if (e.role_changed) release(e.detached);
+    if (e.role_changed) {
+        // The followers learn that this leader's epoch has no more records.
+        for (const BrokerId follower : e.detached)
+            exchange_.send(id_, follower,
+                           replica::AttachReply{.epoch = leader_epoch(), .outcome = {}});
+    }
     for (const auto& out : e.send) {
         if (const auto* reply = std::get_if<replica::AttachReply>(&out.message))
-            log_reply(out.to, *reply);
+            events().log_reply(out.to, *reply);
         exchange_.send(id_, out.to, out.message);
     }
 }
 
 void Partition::change_role(const replica::Effects& e, Ready& ready) {
-    take_again_at_.reset();
-    cut_again_at_.reset();
-    if (copying_ == Copying::for_cut) copying_ = Copying::obsolete;
+    retries_.cancel_all();
+    set_aside_.cancel();
+    producer_order_.follow_role(replica_, shard_.now());
     if (leading()) {
         note(log_->begin_epoch(leader_epoch()));
         abort_transactions_before_undeletion();
-        // Before its first leader nobody had anything of a partition.
-        if (leader_epoch() > 0) unknown_producers_.watch(shard_.now());
-        fetches_.wake_all(ready.fetches);
+        delayed_.fetches.wake_all(ready.fetches);
     } else {
         answered_ = 0;
-        has_followed_ = has_followed_ || replica_.has_role();
-        fail_all(ErrorCode::not_leader_or_follower, "no longer the leader of this partition",
-                 ready);
+        delayed_.fail_all(ErrorCode::not_leader_or_follower,
+                          "no longer the leader of this partition", ready);
     }
     tier_.follow_role();
     if (e.predecessor && e.predecessor->id != replica_.row().leader) exchange_.unfollow(id_);
-    if (health().ok()) log_role(e.predecessor);
-    start_sync();  // recovery may have left a tail that nothing has synced
+    if (health().ok()) events().log_role(e.predecessor);
+    syncer_.start();  // recovery may have left a tail that nothing has synced
 }
 
 /// Coordinators drop the markers of a deleted topic. Without its marker a transaction would hold
@@ -369,32 +343,9 @@ void Partition::abort_transactions_before_undeletion() {
     }
 }
 
-bool Partition::cut(const replica::Cut& to) {
-    cut_again_at_.reset();
-    if (copying_ != Copying::no) {  // the pool still reads what would be truncated
-        postpone_cut();
-        return false;
-    }
-    if (to.set_aside && begin_set_aside(to)) return false;
-    return truncate(to);
-}
-
-void Partition::postpone_cut() {
-    cut_again_at_ = shard_.now() + take_again_after_ms;
-    ticks_at_rest_ = 0;
-}
-
-bool Partition::truncate(const replica::Cut& to) {
-    const Offset start = log_->start();
-    const Offset end = log_->end();
-    const auto done = to.restart ? log_->restart_at(to.to) : log_->truncate_to(to.to);
-    if (absl::IsResourceExhausted(done) && log_->health().ok()) {
-        postpone_cut();
-        return false;
-    }
-    if (done.ok()) log_cut(to, start, end);
-    note(done);
-    return true;
+void Partition::synced(const base::Status& status) {
+    if (status.ok()) carry_out(replica_.log_moved(shard_.now()));
+    else note(status);
 }
 
 /// Retention, a client or the leader has moved the start of the log.
@@ -418,10 +369,11 @@ base::Status Partition::health() const { return failure_.ok() ? log_->health() :
 void Partition::note(const base::Status& status) {
     if (status.ok() || !failure_.ok()) return;
     failure_ = status;
+    syncer_.fail();
     ticks_at_rest_ = 0;
     spdlog::error("{} log failed, partition offline: {}", label(), base::message(status));
     Ready ready;
-    fail_all(ErrorCode::kafka_storage_error, base::message(status), ready);
+    delayed_.fail_all(ErrorCode::kafka_storage_error, base::message(status), ready);
     tell(replica_.log_failed(shard_.now()));
     ready.run();
 }
@@ -446,7 +398,10 @@ void Partition::maintain(base::TimestampMs now) {
     if (!writable()) return;
     note_maintenance(log_->maintain(now));
     if (writable()) checkpoint(now);
-    if (writable()) tier_.maintain(now);
+    if (!writable()) return;
+    tier_.follow_role();
+    if (tier_.needs_roll(now)) roll();
+    tier_.tick(now);
 }
 
 /// A full disk waits for neither the next retention check nor file.delete.delay.ms.
@@ -468,10 +423,11 @@ bool Partition::follows_to_free_space() const {
 void Partition::apply_retention(base::TimestampMs now) {
     CHECK(shard_.here());
     // A copy's segments end elsewhere than the source's, and could expire while those don't.
-    const bool suspended = retention_paused_ || follows_source_start_;
+    const bool suspended = retention_paused_ || copy_.follows_source_start();
     if (!writable() || (suspended && !(dir_ && dir_->full()))) return;
     const Offset start = log_->start();
-    note_maintenance(log_->apply_retention(tier_.retention_limit(), now).status());
+    const Offset limit = tier_.retention_limit(options_.has_local_retention);
+    note_maintenance(log_->apply_retention(limit, now).status());
     if (log_->start() != start) start_moved();
 }
 
@@ -481,16 +437,11 @@ void Partition::resume_retention(base::TimestampMs now) {
 }
 
 void Partition::checkpoint(base::TimestampMs now) {
-    // Backwards too: the wall clock may be set.
-    if (stored_.at >= 0 && std::abs(now - stored_.at) < checkpoint_interval_ms) return;
-    const Checkpoint next{now, log_->start(), log_->synced(), high_watermark()};
-    if (next.start == stored_.start && next.synced == stored_.synced &&
-        next.high_watermark == stored_.high_watermark) {
-        return;
-    }
+    const CheckpointSchedule::Offsets next{log_->start(), log_->synced(), high_watermark()};
+    if (!checkpoints_.is_due(next, now)) return;
     const auto status = log_->checkpoint(next.high_watermark);
     if (!status.ok()) return note(status);
-    stored_ = next;
+    checkpoints_.record(next, now);
 }
 
 base::Status Partition::close() {
@@ -504,11 +455,10 @@ void Partition::let_go() {
     CHECK(shard_.here());
     alive_.reset();
     tier_.close();
-    flush_timer_.reset();
-    if (const auto handover = std::move(handover_)) shard_.post(std::move(handover->done));
-    if (after_sync_) shard_.post(std::exchange(after_sync_, nullptr));
+    handover_.cancel();
+    syncer_.close();
     Ready ready;
-    fail_all(ErrorCode::not_leader_or_follower, "the partition is closing", ready);
+    delayed_.fail_all(ErrorCode::not_leader_or_follower, "the partition is closing", ready);
     ready.run();
 }
 

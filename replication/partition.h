@@ -1,5 +1,4 @@
 #pragma once
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -13,13 +12,22 @@
 #include "common/io/shard.h"
 #include "common/kafka/errors.h"
 #include "common/kafka/messages/reversal_status.h"
-#include "replication/delayed_fetches.h"
-#include "replication/delayed_writes.h"
+#include "replication/broker_session.h"
+#include "replication/checkpoint_schedule.h"
+#include "replication/copy_status.h"
+#include "replication/delayed_requests.h"
 #include "replication/exchange.h"
+#include "replication/handover.h"
 #include "replication/log_dir.h"
+#include "replication/log_syncer.h"
+#include "replication/log_view.h"
+#include "replication/partition_events.h"
+#include "replication/partition_retries.h"
 #include "replication/partition_tier.h"
+#include "replication/partition_types.h"
+#include "replication/producer_order.h"
 #include "replication/replica/replica.h"
-#include "replication/unknown_producers.h"
+#include "replication/set_aside/tail_copier.h"
 #include "storage/log.h"
 
 namespace storage {
@@ -28,63 +36,20 @@ class FutureLog;
 
 namespace replication {
 
-namespace set_aside {
-class Archive;
-struct Copy;
-}  // namespace set_aside
-
-enum class Acks : int16_t { all = -1, none = 0, leader = 1 };
-
 /// One partition on this broker: joins its log with who leads and how far the data is safe, carries
 /// out what the replica owes the log and its peers, and holds what waits: produces for the high
 /// watermark, fetches for new records. Lives on one shard; every call and every completion runs
 /// there. Completions may run inside the call, as the last of what it does.
 class Partition {
   public:
-    struct Options {
-        /// acks=all means "in memory of the in-sync replicas", not "on disk".
-        bool write_caching = false;
-        /// Goes on where the disk has no more than its reserve left.
-        bool uses_reserve = false;
-        /// replica.lag.time.max.ms
-        base::InstantMs lag_max_ms = 30'000;
-        /// replica.slow.threshold.ms
-        base::InstantMs slow_ms = 500;
-        /// broker.session.timeout.ms
-        base::InstantMs session_ms = 3000;
-        /// The log's retention is local.retention.*, so it applies only to what is in the bucket.
-        bool has_local_retention = false;
-    };
-    /// Which replica of which partition it is. What it is connected to outlives it.
-    struct Identity {
-        base::TopicPartition id;
-        replica::Replica::Self self;
-        /// See Partitions::set_session_end. Null: the broker's session has no end.
-        const std::atomic<base::InstantMs>* session_end = nullptr;
-    };
+    using Options = PartitionOptions;
+    using Identity = PartitionIdentity;
+    using ReadFrom = PartitionReadFrom;
+    using Read = PartitionRead;
+    using Traffic = PartitionTraffic;
     using AppendDone = DelayedWrites::Callback;
     using DeleteDone = base::Function<void(kafka::Outcome<base::Offset>)>;
     using EndCopyDone = base::Function<void(kafka::Outcome<storage::CopyEnd>)>;
-
-    struct ReadFrom {
-        base::Offset offset = 0;
-        uint32_t max_bytes = 0;
-        bool at_least_one = false;             // the first-batch rule of Fetch
-        base::LeaderEpoch current_epoch = -1;  // as the client knows it; -1: not said
-        base::LeaderEpoch last_fetched_epoch = -1;
-        bool from_follower = false;  // whoever follows may serve it, too (KIP-392)
-        bool committed = false;      // read_committed: only below the last stable offset
-    };
-    struct Read {
-        storage::LogRead records;
-        base::Offset high_watermark = 0;
-        base::Offset last_stable_offset = 0;
-        base::Offset log_start = 0;
-        std::optional<storage::EpochEnd> diverging;  // set: no records
-        /// For a committed reader: which transactions among the records were aborted.
-        storage::AbortedSearch aborted;
-        LogDir* dir = nullptr;  // see log_dir()
-    };
 
     /// `dir`: where its log lies; none: it shares with nobody.
     Partition(std::unique_ptr<storage::Log>, io::Shards&, io::Shard&, const Identity&,
@@ -133,7 +98,7 @@ class Partition {
     // For the leader; see storage::LogCopy. A copy rejects appends and DeleteRecords of clients
     // with 44, or with 19, which they retry, while it is being promoted.
 
-    bool is_copy() const { return copy_mode_ != replica::Copy::Mode::writable; }
+    bool is_copy() const { return copy_.is_copy(); }
     storage::CopyPosition copy_position() const { return log_->copy().position(leader_epoch()); }
     /// For a source whose Fetch has no last_fetched_epoch, when its leader has changed.
     void recheck_copy() { log_->copy().recheck(); }
@@ -175,7 +140,7 @@ class Partition {
     void leader_lost();
     /// Where records that may have been acknowledged are copied before they are truncated: the
     /// archive of its log directory. Without one they are only truncated.
-    void set_archive(std::shared_ptr<set_aside::Archive> archive) { archive_ = std::move(archive); }
+    void set_archive(std::shared_ptr<set_aside::Archive> archive);
 
     // ---------------------------------------------------------------------------- damaged logs
     /// `suspect` is called with the offset where a read came upon damage, within that read.
@@ -209,11 +174,9 @@ class Partition {
     bool knows_newest() const { return replica_.knows_committed() && !may_be_deposed(); }
     /// Whether what is not in its log is in nobody's: it leads, and no other can.
     bool knows_end() const { return serving() && !may_be_deposed(); }
-    /// How long until a leader that has lost its session, but not its followers, can trust that
-    /// they still follow; 0 for every other replica.
+    /// See BrokerSession for these two.
     std::chrono::milliseconds unconfirmed_for() const;
-    /// Whether this process was paused while its session ended, and is still unconfirmed.
-    bool thawed() const;
+    bool thawed() const { return session_.has_thawed(replica_, shard_.now()); }
     /// Serving, with no sign that another was elected. Weaker than knows_end(): it holds in the
     /// seconds in which a lost controller can't be told from a network partition.
     bool is_current_leader() const { return serving() && !replica_.resigns() && !thawed(); }
@@ -230,11 +193,6 @@ class Partition {
     const replica::Replica& replica() const { return replica_; }
     /// Not OK once a write or sync has failed: everything is refused with 56 from then on.
     base::Status health() const;
-    /// The bytes that clients have appended and read since the partition was opened.
-    struct Traffic {
-        uint64_t bytes_in = 0;
-        uint64_t bytes_out = 0;
-    };
     const Traffic& traffic() const { return traffic_; }
     /// For records that are sent to a client without read().
     void count_bytes_out(uint64_t bytes) { traffic_.bytes_out += bytes; }
@@ -268,72 +226,28 @@ class Partition {
     base::Status close_log() { return log_->close(high_watermark()); }
 
   private:
-    friend class PartitionTier;
-
-    /// Requests that no longer wait. Their callbacks run last, as they may append and watch again.
-    struct Ready {
-        DelayedWrites::Completed writes;
-        DelayedFetches::Woken fetches;
-
-        void run() {
-            writes.run();
-            fetches.run();
-        }
-    };
-
-    /// The log as the replica sees it.
-    class View final : public replica::LocalLog {
-      public:
-        View(const storage::Log& log, const PartitionTier& tier) : log_(log), tier_(tier) {}
-        base::Offset start() const override { return log_.start(); }
-        base::Offset end() const override { return log_.end(); }
-        base::Offset synced() const override { return log_.synced(); }
-        base::Offset compacted() const override { return log_.compaction().cleaned(); }
-        base::Offset purged() const override { return log_.compaction().purged(); }
-        bool incomplete() const override { return log_.incomplete(); }
-        std::optional<replica::Cut> reversal_cut() const override {
-            const auto cut = log_.copy().reversal_cut();
-            if (!cut) return tier_.cut();
-            return replica::Cut{.to = cut->to, .restart = cut->restart, .set_aside = true};
-        }
-        base::LeaderEpoch last_epoch() const override { return log_.last_epoch(); }
-        /// A new leader responds to waiting followers before its epoch is in the log. If it didn't
-        /// know where a later epoch ends, they would retry only after a second.
-        replica::EpochEnd end_of_epoch(base::LeaderEpoch epoch) const override {
-            if (const auto last = last_epoch(); epoch > last)
-                return {last < 0 ? epoch : last, end()};
-            const auto known = log_.end_of_epoch(epoch);
-            return {known.epoch, known.end};
-        }
-
-      private:
-        const storage::Log& log_;
-        const PartitionTier& tier_;
-    };
+    using Ready = DelayedRequests::Ready;
 
     static replica::Options replica_options(const Options&);
-    bool has_followers() const { return leading() && replica_.row().replicas.size() > 1; }
-
-    // partition.cc
-    bool in_session() const;
-    bool undisturbed() const;
-    bool may_be_deposed() const;
+    bool has_followers() const { return replication::has_followers(replica_); }
+    bool in_session() const { return session_.is_active(shard_.now()); }
+    bool cut_off() const { return session_.is_cut_off(replica_, shard_.now()); }
+    bool may_be_deposed() const { return session_.may_be_deposed(replica_, shard_.now()); }
     /// A demoted leader's metadata is as slow as its disk, so a successor may lead already.
     bool is_demoted() const { return replica_.demoted() && in_session(); }
-    bool cut_off() const;
+    bool served() const { return serving() || replica_.following(); }
+    PartitionEvents events() const { return {*log_, replica_}; }
+    std::string label() const { return events().label(); }
+
+    // partition.cc
+    bool undisturbed() const;
     void turn_away_if_deposed();
     void tell_compacted();
-    bool served() const { return serving() || replica_.following(); }
-    void wake_if_served_again();
     void carry_out(const replica::Effects&);
     void tell(const replica::Effects&);
     void change_role(const replica::Effects&, Ready&);
     void abort_transactions_before_undeletion();
-    /// False: it is not done yet, but after a copy, or is tried again later.
-    bool cut(const replica::Cut&);
-    /// False: it could not be begun, and is tried again later.
-    bool truncate(const replica::Cut&);
-    void postpone_cut();
+    void synced(const base::Status&);
     void start_moved();
     void follow_tier();
     /// Takes note of a failure of the log or its store, and fails what waits.
@@ -342,48 +256,29 @@ class Partition {
     bool writable() const;
     void note_maintenance(const base::Status&);
     void checkpoint(base::TimestampMs now);
+    void free_space(base::TimestampMs now);
+    bool follows_to_free_space() const;
     void let_go();
 
-    // partition_handover.cc
-    void continue_handover();
-    void finish_handover();
-    void release(const std::vector<base::BrokerId>& followers);
-
-    // partition_set_aside.cc
-    void assign_reversal(const replica::Copy&);
-    /// False: there is nothing to copy.
+    // partition_cut.cc. These return false if the cut is not done yet, or the copy not needed.
+    bool cut(const replica::Cut&);
+    bool truncate(const replica::Cut&);
     bool begin_set_aside(const replica::Cut&);
-    void finish_set_aside(const replica::Cut&, base::Offset from,
-                          const base::Result<set_aside::Copy>&);
+    void finish_set_aside(const replica::Cut&, const set_aside::TailCopier::Attempt&);
+    void postpone_cut();
 
     // partition_copy.cc
     void assign_copy(const replica::Copy&);
-    bool accepts_copies() const;
-    kafka::Error read_only() const;
     std::optional<storage::CopyError> refuse_copy(uint64_t bytes);
     storage::CopyResult copied(storage::CopyResult);
 
     // partition_move.cc
     void follow_log_later();
 
-    // partition_events.cc
-    /// What log messages begin with, like [orders-3 epoch 7].
-    std::string label() const;
-    void log_role(const std::optional<replica::Predecessor>&) const;
-    void log_isr(const std::vector<replica::IsrChange>&) const;
-    void log_proposal(const replica::Proposal&) const;
-    void log_reply(base::BrokerId follower, const replica::AttachReply&) const;
-    /// The log held offsets from `start` to before `end`.
-    void log_cut(const replica::Cut&, base::Offset start, base::Offset end) const;
-
     // partition_clients.cc
     /// Why so many bytes may not be appended now; nothing: there is room for them.
     std::optional<kafka::Error> refuse(Acks, uint64_t bytes);
-    /// Whether batches that its producer has sent before it may still come: see UnknownProducers.
-    bool comes_too_early(const kafka::BatchView& header);
-    /// Whether the log has refused a batch for its sequence, and its producer has only just turned
-    /// to this leader: likewise.
-    bool has_overtaken(base::ProducerId, const kafka::Outcome<storage::Appended>&);
+    void grew(uint64_t bytes);
     void appended(kafka::Outcome<storage::Appended>, uint64_t bytes, Acks,
                   std::chrono::milliseconds timeout, AppendDone done,
                   DelayedWrites::Time* synced_at = nullptr);
@@ -393,91 +288,42 @@ class Partition {
                                               uint32_t max_bytes, bool at_least_one) const;
     void read_failed(base::Offset from, const base::Status&) const;
     base::Status take_room(uint64_t bytes);
-    void free_space(base::TimestampMs now);
-    bool follows_to_free_space() const;
     void delete_settled(base::Offset, std::chrono::milliseconds timeout, DeleteDone);
     kafka::Outcome<base::Offset> move_start(base::Offset);
-    void fail_all(kafka::ErrorCode, const std::string& why, Ready&);
-
-    // partition_sync.cc
-    void grew(uint64_t bytes);
-    void schedule_sync();
-    void start_sync();
-    void finish_sync(const storage::Sync&, const base::Status&, std::chrono::microseconds took);
-    void sync_again_later();
 
     const base::TopicPartition id_;
-    const base::BrokerId self_;
     std::unique_ptr<storage::Log> log_;
-    PartitionTier tier_{*this};
-    const View view_;
-    io::Shards& shards_;
+    base::Status failure_;  // of the store; the log keeps its own
+    mutable base::Function<void(base::Offset)> suspect_;
+    PartitionTier tier_;
+    const LogView view_;
     io::Shard& shard_;
     Options options_;
     Exchange& exchange_;
     Proposals& proposals_;
     std::shared_ptr<LogDir> dir_;
     // Side by side, as a tick at rest reads only these.
-    const std::atomic<base::InstantMs>* const session_end_;
-    bool in_session_ = true;     // as it was told last
     uint8_t ticks_at_rest_ = 0;  // so many more have nothing to do, unless something happens
+    BrokerSession session_;
     replica::Replica replica_;
-    bool was_served_ = false;
-    replica::Copy::Mode copy_mode_ = replica::Copy::Mode::writable;
-    bool follows_source_start_ = false;
+    CopyStatus copy_;
     base::LeaderEpoch undelete_epoch_ = -1;
-    base::InstantMs session_lost_at_ = 0;  // when in_session_ became false
-    std::shared_ptr<Partition*> alive_;    // a sync that comes back finds this, or nothing
-    base::Status failure_;                 // of the store; the log keeps its own
-    mutable base::Function<void(base::Offset)> suspect_;
+    std::shared_ptr<Partition*> alive_;  // work that comes back finds this, or nothing
 
-    DelayedWrites produces_;
-    DelayedWrites deletions_;    // each waits for the new log start offset
+    DelayedRequests delayed_;
     base::Offset answered_ = 0;  // with acks=0 or 1, up to here in this epoch
-    UnknownProducers unknown_producers_;
-    bool has_followed_ = false;  // in this process: clients may come from another leader
-    struct Handover {
-        replica::Assignment next;
-        base::Function<void()> done;
-        std::unique_ptr<io::Timer> timer;
-        bool is_ready = false;
-    };
-    std::unique_ptr<Handover> handover_;  // null: none is in progress
-    DelayedFetches fetches_;
+    ProducerOrder producer_order_;
+    Handover handover_;
     mutable Traffic traffic_;
 
+    LogSyncer syncer_;
+    set_aside::TailCopier set_aside_{id_, *log_};
+    PartitionRetries retries_;
+    CheckpointSchedule checkpoints_;
     base::Offset told_compacted_ = 0;  // by all replicas, as followers were told last
     bool retention_paused_ = false;
     /// On a full disk: the high watermark at which retention can remove the oldest segment.
     base::Offset retention_awaits_ = -1;
-
-    bool syncing_ = false;
-    uint64_t unsynced_bytes_ = 0;             // appended since the last sync was taken
-    std::unique_ptr<io::Timer> flush_timer_;  // armed while write.caching leaves bytes unsynced
-    base::Function<void()> after_sync_;
-
-    /// What the leader sent could not be appended, for want of room say: asked for again then.
-    std::optional<base::InstantMs> take_again_at_;
-    bool append_fails_ = false;  // and the log has told so
-    /// A cut could not be begun, for want of a descriptor: the leader is asked again then.
-    std::optional<base::InstantMs> cut_again_at_;
-
-    std::string link_;  // its name, while this is a copy
-    struct Reversal;
-    std::shared_ptr<Reversal> reversal_;  // the last one; null if there was none
-
-    std::shared_ptr<set_aside::Archive> archive_;
-    /// Whether the pool is copying the log's tail. Obsolete: the role has changed since it began.
-    enum class Copying : uint8_t { no, for_cut, obsolete } copying_ = Copying::no;
-    int failed_copies_ = 0;  // in a row
-
-    struct Checkpoint {
-        base::TimestampMs at = -1;
-        base::Offset start = -1;
-        base::Offset synced = -1;
-        base::Offset high_watermark = -1;
-    };
-    Checkpoint stored_;  // what the store has been told last
 };
 
 }  // namespace replication

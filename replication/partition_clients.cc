@@ -39,42 +39,23 @@ void Partition::append(const kafka::BatchBytes& batch, Acks acks, milliseconds t
                        AppendDone done, storage::Sequences sequences, bool guards_order,
                        DelayedWrites::Time* synced_at) {
     CHECK(shard_.here());
-    if (is_copy() && serving()) return done(read_only());
-    if (handover_ || is_demoted()) return done(not_leading());
+    if (is_copy() && serving()) return done(copy_.read_only());
+    if (handover_.in_progress() || is_demoted()) return done(not_leading());
     if (const auto refused = refuse(acks, batch.size())) return done(*refused);
     // With acks=1 the earlier ones may have been acknowledged and lost: they would not come again.
     // And where an unknown producer has to begin with 0, the log itself lets nothing overtake that.
     const bool may_wait =
         guards_order && acks == Acks::all && sequences == storage::Sequences::checked;
     const kafka::BatchView header(batch.front());
-    if (may_wait && comes_too_early(header)) return done(too_early());
+    if (may_wait && producer_order_.comes_too_early(header, *log_, shard_))
+        return done(too_early());
     auto outcome = log_->append(batch, leader_epoch(), io::wall_clock(), sequences);
-    if (may_wait && has_overtaken(header.producer_id(), outcome)) return done(too_early());
+    if (may_wait &&
+        producer_order_.has_overtaken(header.producer_id(), outcome, *log_, replica_, shard_))
+        return done(too_early());
     if (outcome.ok()) traffic_.bytes_in += batch.size();
     if (outcome.ok() && !outcome->duplicate && has_followers()) exchange_.appended(id_, batch);
     appended(std::move(outcome), batch.size(), acks, timeout, std::move(done), synced_at);
-}
-
-bool Partition::comes_too_early(const kafka::BatchView& batch) {
-    if (!batch.has_producer() || log_->producers().states().contains(batch.producer_id()))
-        return false;
-    return unknown_producers_.must_wait(
-        {batch.producer_id(), batch.producer_epoch(), batch.base_sequence()}, shard_.now());
-}
-
-bool Partition::has_overtaken(base::ProducerId producer,
-                              const kafka::Outcome<storage::Appended>& outcome) {
-    const bool out_of_order =
-        !outcome.ok() && outcome.error().code == ErrorCode::out_of_order_sequence_number;
-    const bool repeated = outcome.ok() && outcome->duplicate;
-    if (!has_followed_ || !(out_of_order || repeated)) return false;
-    const auto acknowledged_here = [this](const storage::ProducerBatch& batch) {
-        return batch.first_offset >= replica_.epoch_start() && batch.last_offset < high_watermark();
-    };
-    if (std::ranges::any_of(log_->producers().states().at(producer).batches, acknowledged_here))
-        return false;
-    // Who repeats a batch is in order, and is noted for that.
-    return unknown_producers_.is_first_contact(producer, shard_.now()) && out_of_order;
 }
 
 void Partition::append_marker(const kafka::TransactionMarker& marker, int16_t transaction_version,
@@ -97,26 +78,35 @@ void Partition::appended(kafka::Outcome<storage::Appended> outcome, uint64_t byt
     if (acks == Acks::all && outcome->last >= high_watermark()) {
         if (synced_at != nullptr && !options_.write_caching && outcome->last >= log_->synced())
             *synced_at = DelayedWrites::Time::max();  // until the sync ends
-        return produces_.add(*outcome, shard_, timeout, std::move(done), synced_at);
+        return delayed_.produces.add(*outcome, shard_, timeout, std::move(done), synced_at);
     }
     if (acks != Acks::all) answered_ = std::max(answered_, outcome->last + 1);
     done(*std::move(outcome));
 }
 
+/// This leader's log, by so many bytes. Followers are sent them while this disk syncs.
+void Partition::grew(uint64_t bytes) {
+    syncer_.add_unsynced(bytes);
+    syncer_.schedule();
+    if (has_followers()) exchange_.grown(id_);
+    carry_out(replica_.log_moved(shard_.now()));
+}
+
 void Partition::settle(base::Function<void(bool)> then) {
     CHECK(shard_.here());
     // Waits for no offset, so that only the timeout or the loss of leadership ends it.
-    if (!in_session_ && unconfirmed_for().count() > 0)
-        return produces_.add({.last = std::numeric_limits<Offset>::max()}, shard_,
-                             confirmation_poll,
-                             [this, then = std::move(then)](const auto& outcome) mutable {
-                                 if (outcome.error().code != ErrorCode::request_timed_out)
-                                     return then(false);
-                                 settle(std::move(then));
-                             });
+    if (!session_.is_reported_active() && unconfirmed_for().count() > 0)
+        return delayed_.produces.add({.last = std::numeric_limits<Offset>::max()}, shard_,
+                                     confirmation_poll,
+                                     [this, then = std::move(then)](const auto& outcome) mutable {
+                                         if (outcome.error().code != ErrorCode::request_timed_out)
+                                             return then(false);
+                                         settle(std::move(then));
+                                     });
     if (settled()) return then(true);
-    produces_.add({.last = answered_ - 1}, shard_, settle_most,
-                  [then = std::move(then)](const auto& outcome) mutable { then(outcome.ok()); });
+    delayed_.produces.add(
+        {.last = answered_ - 1}, shard_, settle_most,
+        [then = std::move(then)](const auto& outcome) mutable { then(outcome.ok()); });
 }
 
 std::optional<Error> Partition::refuse(Acks acks, uint64_t bytes) {
@@ -241,12 +231,12 @@ uint64_t Partition::await(Offset offset, base::Function<void()> wake, bool commi
         wake();
         return 0;
     }
-    return fetches_.add(offset, std::move(wake), committed);
+    return delayed_.fetches.add(offset, std::move(wake), committed);
 }
 
 void Partition::unwatch(uint64_t key) {
     CHECK(shard_.here());
-    fetches_.cancel(key);
+    delayed_.fetches.cancel(key);
 }
 
 void Partition::delete_records(Offset offset, milliseconds timeout, DeleteDone done) {
@@ -270,18 +260,18 @@ void Partition::delete_settled(Offset offset, milliseconds timeout, DeleteDone d
             });
     const auto start = move_start(offset);
     if (!start.ok() || *start <= replica_.low_watermark()) return done(start);
-    deletions_.add({.first = *start, .last = *start}, shard_, timeout,
-                   [done = std::move(done)](const auto& outcome) mutable {
-                       if (outcome.ok()) done(outcome->first);
-                       else done(outcome.error());
-                   });
+    delayed_.deletions.add({.first = *start, .last = *start}, shard_, timeout,
+                           [done = std::move(done)](const auto& outcome) mutable {
+                               if (outcome.ok()) done(outcome->first);
+                               else done(outcome.error());
+                           });
 }
 
 kafka::Outcome<Offset> Partition::move_start(Offset offset) {
     CHECK(shard_.here());
     if (const auto status = health(); !status.ok()) return failed(status);
     if (!serving()) return not_leading();
-    if (is_copy()) return read_only();
+    if (is_copy()) return copy_.read_only();
     if (offset < 0 || offset > high_watermark()) {
         return Error{ErrorCode::offset_out_of_range,
                      absl::StrCat("only records below ", high_watermark(), " can be deleted")};
@@ -295,14 +285,6 @@ kafka::Outcome<Offset> Partition::move_start(Offset offset) {
     spdlog::info("{} log start offset moved from {} to {}: DeleteRecords", label(), start, offset);
     start_moved();
     return log_->start();
-}
-
-void Partition::fail_all(ErrorCode code, const std::string& why, Ready& ready) {
-    produces_.fail_all({code, why}, ready.writes);
-    // An ISR that has become too small fails only produces; a deletion keeps waiting.
-    if (code != ErrorCode::not_enough_replicas_after_append)
-        deletions_.fail_all({code, why}, ready.writes);
-    fetches_.wake_all(ready.fetches);
 }
 
 }  // namespace replication

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/check.h"
 #include "common/io/trusted_clock.h"
 #include "replication/partition.h"
@@ -10,30 +9,17 @@
 
 namespace replication {
 
-using CopyMode = replica::Copy::Mode;
-
 void Partition::assign_copy(const replica::Copy& copy) {
-    copy_mode_ = copy.mode;
-    link_ = copy.link;
-    follows_source_start_ = is_copy() && copy.follows_start;
-    assign_reversal(copy);
+    copy_.assign(copy);
+    set_aside_.assign(copy);
     if (!health().ok()) return;
     note(log_->copy().set_epochs({.promotion = copy.promotion_epoch,
                                   .reversal = copy.reversal_epoch,
                                   .reversal_offset = copy.reversal_offset}));
 }
 
-kafka::Error Partition::read_only() const {
-    if (copy_mode_ == CopyMode::draining || copy_mode_ == CopyMode::stopping)
-        return {kafka::ErrorCode::not_enough_replicas,
-                absl::StrCat("the topic is read-only until link '", link_, "' has promoted it")};
-    return {kafka::ErrorCode::policy_violation,
-            absl::StrCat("the topic is a read-only copy of link '", link_,
-                         "': write to its source, or run `moldau link promote ", link_, "`")};
-}
-
-bool Partition::accepts_copies() const {
-    return copy_mode_ == CopyMode::copying || copy_mode_ == CopyMode::draining;
+kafka::ReplicaReversal Partition::describe_reversal(base::Offset from) const {
+    return set_aside_.describe_reversal(from, high_watermark(), is_copy());
 }
 
 std::optional<storage::CopyError> Partition::refuse_copy(uint64_t bytes) {
@@ -41,7 +27,7 @@ std::optional<storage::CopyError> Partition::refuse_copy(uint64_t bytes) {
     const auto unavailable = [this](std::string message) {
         return storage::CopyError{.offset = log_->end(), .message = std::move(message)};
     };
-    if (!accepts_copies()) return unavailable("the topic is not being copied");
+    if (!copy_.accepts_copies()) return unavailable("the topic is not being copied");
     if (auto refused = refuse(Acks::all, bytes)) return unavailable(std::move(refused->message));
     return std::nullopt;
 }
@@ -67,10 +53,10 @@ bool Partition::follow_start(base::Offset offset) {
     CHECK(shard_.here());
     const base::Offset start = log_->start();
     const base::Offset to = std::min(offset, high_watermark());
-    if (to > start && accepts_copies() && serving() && writable()) {
+    if (to > start && copy_.accepts_copies() && serving() && writable()) {
         note(log_->advance_start(to));
         spdlog::debug("{} log start offset moved from {} to {}: link {}", label(), start, to,
-                      link_);
+                      copy_.link());
         start_moved();
     }
     return log_->start() >= offset;
@@ -78,7 +64,7 @@ bool Partition::follow_start(base::Offset offset) {
 
 void Partition::end_copy(std::chrono::milliseconds timeout, EndCopyDone done) {
     CHECK(shard_.here());
-    if (copy_mode_ != CopyMode::stopping)
+    if (!copy_.is_stopping())
         return done(kafka::Error{kafka::ErrorCode::invalid_request, "the copy is not stopping"});
     if (const auto refused = refuse(Acks::all, 0)) return done(*refused);
     // A follower that has not attached may have a longer log, and could be elected with it.
@@ -98,14 +84,15 @@ void Partition::end_copy(std::chrono::milliseconds timeout, EndCopyDone done) {
     for (const auto& aborted : end->aborted) {
         if (aborted.marker < before) continue;
         spdlog::warn("{} aborted open transaction of producer {}, offsets {} to {}: link {} ends",
-                     label(), aborted.producer.value, aborted.first, aborted.marker, link_);
+                     label(), aborted.producer.value, aborted.first, aborted.marker, copy_.link());
     }
     if (last < high_watermark()) return done(*std::move(end));
-    produces_.add({.last = last}, shard_, timeout,
-                  [end = *std::move(end), done = std::move(done)](const auto& outcome) mutable {
-                      if (outcome.ok()) done(std::move(end));
-                      else done(outcome.error());
-                  });
+    delayed_.produces.add(
+        {.last = last}, shard_, timeout,
+        [end = *std::move(end), done = std::move(done)](const auto& outcome) mutable {
+            if (outcome.ok()) done(std::move(end));
+            else done(outcome.error());
+        });
 }
 
 }  // namespace replication

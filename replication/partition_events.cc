@@ -1,9 +1,9 @@
-// Log messages about a partition's roles and its ISR.
-#include <string>
+#include "replication/partition_events.h"
+
+#include <algorithm>
 
 #include "absl/strings/str_join.h"
 #include "common/base/broker_list.h"
-#include "replication/partition.h"
 #include "spdlog/spdlog.h"
 
 namespace replication {
@@ -61,25 +61,25 @@ std::vector<BrokerId> isr_members(const replica::Proposal& proposal) {
 
 }  // namespace
 
-std::string Partition::label() const {
-    return fmt::format("[{} epoch {}]", log_->name(), leader_epoch());
+std::string PartitionEvents::label() const {
+    return fmt::format("[{} epoch {}]", log_.name(), replica_.epoch());
 }
 
-void Partition::log_role(const std::optional<replica::Predecessor>& before) const {
+void PartitionEvents::log_role(const std::optional<replica::Predecessor>& before) const {
     const auto& row = replica_.row();
     const auto why = describe_election(before, row.leader);
-    if (leading())
-        spdlog::info("{} became leader at offset {}, ISR {}{}", label(), log_->end(),
+    if (replica_.leading())
+        spdlog::info("{} became leader at offset {}, ISR {}{}", label(), log_.end(),
                      base::broker_list(row.isr), why);
     else if (replica_.has_role())
         spdlog::info("{} became follower of broker {} at offset {}{}", label(), row.leader.value,
-                     log_->end(), why);
+                     log_.end(), why);
     else if (row.leader == replica::kNobody)  // the active controller logs a warning
         spdlog::debug("{} has no leader{}", label(), why);
     else spdlog::debug("{} neither leads nor follows now", label());
 }
 
-void Partition::log_isr(const std::vector<replica::IsrChange>& changes) const {
+void PartitionEvents::log_isr(const std::vector<replica::IsrChange>& changes) const {
     const bool joins = std::ranges::all_of(
         changes, [](const auto& c) { return c.why == replica::Cause::caught_up; });
     const auto why = absl::StrJoin(changes, ", ", [](std::string* out, const auto& change) {
@@ -90,14 +90,15 @@ void Partition::log_isr(const std::vector<replica::IsrChange>& changes) const {
     else spdlog::info("{} ISR shrunk to {}: {}", label(), isr, why);
 }
 
-void Partition::log_cut(const replica::Cut& cut, base::Offset start, base::Offset end) const {
+void PartitionEvents::log_cut(const replica::Cut& cut, base::Offset start, base::Offset end,
+                              bool is_at_tier_end, const std::string& link) const {
     const auto leader = replica_.row().leader.value;
-    if (!replica_.has_role() && !is_copy() && cut.to == tier_.committed().covered_end())
+    if (!replica_.has_role() && is_at_tier_end)
         spdlog::warn("{} dropped log of offsets {} to {} before leading: the bucket ends at {}",
                      label(), start, end, cut.to);
     else if (!replica_.has_role())
         spdlog::warn("{} truncated log of offsets {} to {} at offset {}: link {} was reversed",
-                     label(), start, end, log_->end(), link_);
+                     label(), start, end, log_.end(), link);
     else if (cut.restart && cut.to < end && start < end)
         spdlog::warn(
             "{} dropped log of offsets {} to {} to copy it again from leader {}: tombstones and "
@@ -106,13 +107,13 @@ void Partition::log_cut(const replica::Cut& cut, base::Offset start, base::Offse
     else if (cut.restart)
         spdlog::info("{} dropped log of offsets {} to {}: log of leader {} starts at {}", label(),
                      start, end, leader, cut.to);
-    else if (log_->end() < end)
+    else if (log_.end() < end)
         spdlog::info("{} truncated log from offset {} to {}: diverged from leader {}", label(), end,
-                     log_->end(), leader);
+                     log_.end(), leader);
     else spdlog::debug("{} log needs no truncation to follow leader {}", label(), leader);
 }
 
-void Partition::log_reply(BrokerId follower, const replica::AttachReply& reply) const {
+void PartitionEvents::log_reply(BrokerId follower, const replica::AttachReply& reply) const {
     if (!spdlog::should_log(spdlog::level::debug)) return;
     const auto to = follower.value;
     if (const auto* accepted = std::get_if<replica::Accepted>(&reply.outcome))
@@ -125,7 +126,7 @@ void Partition::log_reply(BrokerId follower, const replica::AttachReply& reply) 
     else spdlog::debug("{} follower {} must retry: the epoch or its process changed", label(), to);
 }
 
-void Partition::log_proposal(const replica::Proposal& proposal) const {
+void PartitionEvents::log_proposal(const replica::Proposal& proposal) const {
     const auto isr = isr_members(proposal);
     const bool resigns = std::ranges::find(isr, replica_.row().leader) == isr.end();
     if (resigns && replica_.isolated())
@@ -134,7 +135,7 @@ void Partition::log_proposal(const replica::Proposal& proposal) const {
     if (!spdlog::should_log(spdlog::level::debug)) return;
     spdlog::debug("{} asking the controller {} ISR {}, high watermark {}, log end {}", label(),
                   resigns ? "for another leader of" : "for", base::broker_list(isr),
-                  high_watermark(), log_->end());
+                  replica_.high_watermark(), log_.end());
 }
 
 }  // namespace replication

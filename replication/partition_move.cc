@@ -16,17 +16,18 @@ base::Result<std::shared_ptr<storage::FutureLog>> Partition::begin_move(storage:
 
 void Partition::after_sync(base::Function<void()> then) {
     CHECK(shard_.here());
-    start_sync();  // with write.caching there may be much to write
-    if (syncing_) after_sync_ = std::move(then);
-    else then();
+    syncer_.after_sync(std::move(then));
 }
 
 base::Result<bool> Partition::switch_to(storage::FutureLog& future, std::shared_ptr<LogDir> dir) {
     CHECK(shard_.here());
     // A compaction pass or a set-aside copy is writing to the old log directory.
-    if (retention_paused_ || copying_ != Copying::no) return false;
+    if (retention_paused_ || set_aside_.is_copying()) return false;
     auto switched = log_->move().switch_to(future);
-    if (switched.value_or(false)) dir_ = std::move(dir);
+    if (switched.value_or(false)) {
+        dir_ = std::move(dir);
+        syncer_.set_dir(dir_.get());
+    }
     follow_log_later();
     return switched;
 }

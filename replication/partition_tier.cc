@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "replication/partition.h"
+#include "replication/log_rules.h"
 #include "storage/tiering/archiver.h"
 #include "storage/tiering/reader.h"
 
@@ -24,32 +24,36 @@ kafka::Error tier_unreadable() {
 
 }  // namespace
 
-/// The state of one leadership. The partition outlives it.
+/// The state of one leadership. The tier outlives it.
 class PartitionTier::Leader final : public tiering::LocalLog {
   public:
-    Leader(tiering::Context& context, const Partition& partition)
-        : leadership{partition.id(), partition.leader_epoch(), partition.log().name()},
+    Leader(tiering::Context& context, const Local& local, const base::Tier& tier)
+        : leadership{local.id, local.replica.epoch(), local.log.name()},
           archiver(std::make_shared<tiering::Archiver>(context, leadership, *this)),
           reader(context, leadership),
-          partition_(partition) {}
+          local_(local),
+          tier_(tier) {}
 
-    base::Offset start() const override { return partition_.log().start(); }
+    base::Offset start() const override { return local_.log.start(); }
     std::optional<storage::ClosedSegment> stable_segment(base::Offset offset) const override {
-        return closed_segment(offset, partition_.last_stable_offset());
+        return closed_segment(offset,
+                              local_.log.last_stable_offset(local_.replica.high_watermark()));
     }
     storage::AbortedSearch aborted(base::Offset from, base::Offset to) const override {
-        return partition_.log().aborted(from, to);
+        return local_.log.aborted(from, to);
     }
     uint64_t bytes_from(base::Offset offset) const override {
-        const auto active = partition_.log().repair().active_segment();
+        const auto active = local_.log.repair().active_segment();
         uint64_t bytes = active && active->base >= offset ? active->bytes : 0;
-        const base::Offset end = partition_.log().end();
+        const base::Offset end = local_.log.end();
         for (auto segment = closed_segment(offset, end); segment;
              segment = closed_segment(segment->end, end))
             bytes += segment->base >= offset ? segment->bytes : 0;
         return bytes;
     }
-    void suspect(base::Offset offset) const override { partition_.suspect(offset); }
+    void suspect(base::Offset offset) const override {
+        if (local_.suspect) local_.suspect(offset);
+    }
 
     uint64_t lag_bytes() const {
         uint64_t bytes = 0;
@@ -58,7 +62,7 @@ class PartitionTier::Leader final : public tiering::LocalLog {
             bytes += segment->bytes;
         return bytes;
     }
-    tiering::TierView view() const { return {partition_.tier().committed(), archiver->manifest()}; }
+    tiering::TierView view() const { return {tier_, archiver->manifest()}; }
 
     const tiering::Leadership leadership;
     const std::shared_ptr<tiering::Archiver> archiver;
@@ -67,23 +71,25 @@ class PartitionTier::Leader final : public tiering::LocalLog {
   private:
     std::optional<storage::ClosedSegment> closed_segment(base::Offset offset,
                                                          base::Offset limit) const {
-        if (offset >= limit || !partition_.health().ok()) return std::nullopt;
-        return partition_.log().repair().closed_segment(offset, limit);
+        if (offset >= limit || !local_.failure.ok() || !local_.log.health().ok())
+            return std::nullopt;
+        return local_.log.repair().closed_segment(offset, limit);
     }
 
-    const Partition& partition_;
+    const Local& local_;
+    const base::Tier& tier_;
 };
 
-PartitionTier::PartitionTier(Partition& partition) : partition_(partition) {}
+PartitionTier::PartitionTier(const Local& local) : local_(local) {}
 
 PartitionTier::~PartitionTier() = default;
 
 base::Offset PartitionTier::start() const {
-    return tier_.has_records() ? tier_.start : std::max(tier_.start, partition_.log().start());
+    return tier_.has_records() ? tier_.start : std::max(tier_.start, local_.log.start());
 }
 
 bool PartitionTier::has_only(base::Offset offset) const {
-    return tier_.has_records() && offset >= tier_.start && offset < partition_.log().start();
+    return tier_.has_records() && offset >= tier_.start && offset < local_.log.start();
 }
 
 std::optional<PartitionTier::Figures> PartitionTier::figures() const {
@@ -173,44 +179,35 @@ void PartitionTier::assign(const replica::Assignment& to) {
 
 void PartitionTier::follow_role() {
     const bool is_needed =
-        context_ != nullptr && partition_.leading() && (config_.enabled || tier_.version > 0);
-    if (!is_needed || (leader_ && leader_->leadership.epoch != partition_.leader_epoch())) close();
+        context_ != nullptr && local_.replica.leading() && (config_.enabled || tier_.version > 0);
+    if (!is_needed || (leader_ && leader_->leadership.epoch != local_.replica.epoch())) close();
     if (!is_needed) return;
-    if (!leader_) leader_ = std::make_shared<Leader>(*context_, partition_);
+    if (!leader_) leader_ = std::make_shared<Leader>(*context_, local_, tier_);
     leader_->archiver->update(tier_, config_);
 }
 
-void PartitionTier::maintain(base::TimestampMs now) {
-    follow_role();
-    if (!leader_) return;
-    // Only closed segments are uploaded, and only uploaded ones expire.
-    const storage::Log& log = partition_.log();
-    if (config_.uploads && log.expired_segment_end(now) == log.end()) partition_.roll();
+bool PartitionTier::needs_roll(base::TimestampMs now) const {
+    return leader_ && config_.uploads && local_.log.expired_segment_end(now) == local_.log.end();
+}
+
+void PartitionTier::tick(base::TimestampMs now) {
     if (leader_) leader_->archiver->tick(now);
 }
 
 void PartitionTier::close() { leader_.reset(); }
 
 std::optional<replica::Cut> PartitionTier::cut() const {
-    const storage::Log& log = partition_.log();
-    const replica::Row& row = partition_.replica().row();
-    if (row.leader != partition_.self_) return std::nullopt;
-    const replica::Cut restart{.to = tier_.covered_end(), .restart = true, .set_aside = true};
-    if (log.end() < restart.to) return restart;
-    // Only the winner of an unclean election can have records that were never committed there.
-    if (!row.recovering || !tier_.has_records() || log.start() >= tier_.end) return std::nullopt;
+    const storage::Log& log = local_.log;
     const storage::EpochEnd own = log.end_of_epoch(tier_.last_epoch);
-    if (own.epoch == tier_.last_epoch && own.end >= tier_.end) return std::nullopt;
-    return restart;
+    return log_rules::tier_cut(tier_, {log.start(), log.end(), {own.epoch, own.end}},
+                               local_.replica.row(), local_.self);
 }
 
-base::Offset PartitionTier::retention_limit() const {
-    const bool waits_for_uploads = partition_.options_.has_local_retention || tier_.has_records();
-    const base::Offset committed = partition_.high_watermark();
-    // Until the manifest is found, the bucket may be a stale copy that lacks the records.
-    if (leader_ && tier_.has_records() && !leader_->archiver->manifest())
-        return std::min(committed, tier_.start);
-    return waits_for_uploads ? std::min(committed, tier_.covered_end()) : committed;
+base::Offset PartitionTier::retention_limit(bool has_local_retention) const {
+    return log_rules::retention_limit(
+        tier_, {.high_watermark = local_.replica.high_watermark(),
+                .has_local_retention = has_local_retention,
+                .lacks_manifest = leader_ && !leader_->archiver->manifest()});
 }
 
 void PartitionTier::commit_start(base::Offset offset,

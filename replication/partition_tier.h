@@ -8,7 +8,7 @@
 #include "common/base/tier.h"
 #include "common/kafka/errors.h"
 #include "replication/replica/local_log.h"
-#include "replication/replica/types.h"
+#include "replication/replica/replica.h"
 #include "storage/log.h"
 
 namespace tiering {
@@ -16,8 +16,6 @@ struct Context;
 }
 
 namespace replication {
-
-class Partition;
 
 /// The records of a partition that precede its log, in the bucket. Replication knows only the log,
 /// and clients see both as one. Only the leader reads and changes the tier. Part of its Partition,
@@ -37,7 +35,19 @@ class PartitionTier {
     /// As a timestamp to search for: the largest one.
     static constexpr base::TimestampMs max_timestamp = -3;
 
-    explicit PartitionTier(Partition&);
+    /// The parts of the partition that the tier reads. They outlive its use, and need not be
+    /// constructed before it.
+    struct Local {
+        const base::TopicPartition& id;
+        base::BrokerId self;
+        const storage::Log& log;
+        const replica::Replica& replica;
+        const base::Status& failure;  // of the partition; the log keeps its own
+        /// Reports the offset of damage that an upload has found. It may be empty.
+        base::Function<void(base::Offset)>& suspect;
+    };
+
+    explicit PartitionTier(const Local&);
     ~PartitionTier();
 
     /// Call before the first assignment. Without it the tier is neither read nor changed.
@@ -72,28 +82,30 @@ class PartitionTier {
     void search(base::TimestampMs, std::optional<std::chrono::milliseconds> timeout,
                 base::Function<void(kafka::Outcome<Search>)> done) const;
 
-  private:
-    friend class Partition;
-    class Leader;
-
     // For the partition.
 
     /// Before the replica gets the assignment.
     void assign(const replica::Assignment&);
     /// After each assignment, and each change of the role.
     void follow_role();
-    void maintain(base::TimestampMs now);
+    /// Whether the active segment has expired. Only closed segments are uploaded, and only
+    /// uploaded ones are removed.
+    bool needs_roll(base::TimestampMs now) const;
+    /// Starts the uploads and deletions that are due.
+    void tick(base::TimestampMs now);
     void close();
-    /// The cut that a new leader needs, so that no offset in the bucket gets another record.
+    /// See log_rules.h for these two.
     std::optional<replica::Cut> cut() const;
-    /// Retention may remove the segments that end at or before this.
-    base::Offset retention_limit() const;
+    base::Offset retention_limit(bool has_local_retention) const;
     /// Whether DeleteRecords must call commit_start() first.
     bool needs_commit(base::Offset start) const { return leader_ && start > this->start(); }
     /// If `done` gets no error, the partition is still open, and has that start.
     void commit_start(base::Offset, base::Function<void(std::optional<kafka::Error>)> done);
 
-    Partition& partition_;
+  private:
+    class Leader;
+
+    const Local local_;
     tiering::Context* context_ = nullptr;
     base::Tier tier_;
     base::TierConfig config_;
