@@ -257,6 +257,7 @@ void Partition::carry_out(const replica::Effects& e) {
                           "fewer in-sync replicas than min.insync.replicas", ready);
     const bool is_cut = e.cut && cut(*e.cut);
     if (e.start) {
+        CHECK(!leading()) << label() << " takes its log start from a peer, though it leads";
         note(log_->advance_start(*e.start));
         start_moved();
     }
@@ -266,6 +267,10 @@ void Partition::carry_out(const replica::Effects& e) {
     }
     if (!health().ok()) return ready.run();
     if (e.high_watermark) {
+        // Only records that are safe on this replica are acknowledged or shown to consumers.
+        const Offset safe_end = options_.write_caching ? log_->end() : log_->synced();
+        CHECK(*e.high_watermark <= safe_end)
+            << label() << " high watermark " << *e.high_watermark << " is past " << safe_end;
         delayed_.produces.complete_through(*e.high_watermark - 1, ready.writes);
         delayed_.fetches.wake_uncommitted(*e.high_watermark, ready.fetches);
         if (has_followers()) exchange_.grown(id_);
@@ -427,6 +432,11 @@ void Partition::apply_retention(base::TimestampMs now) {
     if (!writable() || (suspended && !(dir_ && dir_->full()))) return;
     const Offset start = log_->start();
     const Offset limit = tier_.retention_limit(options_.has_local_retention);
+    // Retention removes only committed records, and of a tiered partition only uploaded ones.
+    const base::Tier& tier = tier_.committed();
+    CHECK(limit <= high_watermark()) << label() << " retention up to uncommitted offset " << limit;
+    CHECK(limit <= tier.covered_end() || !(tier.has_records() || options_.has_local_retention))
+        << label() << " retention up to " << limit << ", but the bucket ends at " << tier.end;
     note_maintenance(log_->apply_retention(limit, now).status());
     if (log_->start() != start) start_moved();
 }

@@ -1,5 +1,6 @@
 // The truncations that the replica orders. Records that may have been acknowledged are set aside
 // first.
+#include <algorithm>
 #include <utility>
 
 #include "common/base/check.h"
@@ -43,6 +44,12 @@ void Partition::finish_set_aside(const replica::Cut& cut,
 bool Partition::truncate(const replica::Cut& to) {
     const base::Offset start = log_->start();
     const base::Offset end = log_->end();
+    // The log of a leader, and of a follower that it has accepted, only grows.
+    CHECK(!leading() && !replica_.following()) << label() << " truncates at " << to.to;
+    // Only a restart drops committed records without an attempt to set them aside.
+    CHECK(to.restart || to.set_aside || to.to >= std::min(high_watermark(), end))
+        << label() << " truncates at " << to.to << ", below high watermark " << high_watermark();
+    CHECK(!set_aside_.is_copying()) << label() << " truncates records that are being set aside";
     const auto done = to.restart ? log_->restart_at(to.to) : log_->truncate_to(to.to);
     if (absl::IsResourceExhausted(done) && log_->health().ok()) {
         postpone_cut();

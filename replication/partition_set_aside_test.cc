@@ -96,6 +96,14 @@ TEST_F(DivergedFollowerTest, TruncatesIfNothingFits) {
     EXPECT_EQ(files(), 0U);
 }
 
+TEST_F(DivergedFollowerTest, DiscardingAFileOfTheLogIsABug) {
+    const auto discard = [this] {
+        archive->discard("/data/p/00000000000000000000.log");
+        shards.settle();
+    };
+    EXPECT_DEATH(discard(), "is not a set-aside file");
+}
+
 TEST_F(DivergedFollowerTest, MayBeDeletedDuringTheCopy) {
     diverge();
     partition->abandon();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/check.h"
 #include "replication/log_rules.h"
 #include "storage/tiering/archiver.h"
 #include "storage/tiering/reader.h"
@@ -212,6 +213,8 @@ base::Offset PartitionTier::retention_limit(bool has_local_retention) const {
 
 void PartitionTier::commit_start(base::Offset offset,
                                  base::Function<void(std::optional<kafka::Error>)> done) {
+    CHECK(leader_ && offset <= local_.replica.high_watermark())
+        << local_.log.name() << ": only the leader deletes in the tier, and only committed records";
     context_->committer.commit(
         leader_->leadership, {.start = offset},
         [this, leader = std::weak_ptr(leader_), offset,

@@ -134,6 +134,11 @@ TEST_F(PartitionTierTest, DeleteRecordsMovesTheStartWithinAnObjectAndIntoTheLog)
     EXPECT_TRUE(objects.objects.empty());
 }
 
+TEST_F(PartitionTierTest, DeletingUncommittedRecordsInTheTierIsABug) {
+    append("", 4);
+    EXPECT_DEATH(partition->tier().commit_start(4, [](const auto&) {}), "only committed records");
+}
+
 TEST_F(PartitionTierTest, UploadedRecordsInTheActiveSegmentCountOnce) {
     add_segment(3);
     const base::Tier uploaded = assignment.tier;

@@ -28,7 +28,7 @@ moldau_test(storage_test
         journal/space_test.cc large_snapshots_test.cc lineage_test.cc log_pieces_test.cc log_test.cc
         log_transactions_test.cc lost_records_test.cc producer_states_test.cc producers_test.cc recovery_test.cc
         log_copy_test.cc log_move_test.cc retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
-        journal/journaled_files_test.cc journal/write_out_test.cc read_ahead_test.cc
+        journal/journaled_files_test.cc journal/write_out_test.cc invariants_test.cc read_ahead_test.cc
     DEPS storage)
 
 moldau_test(log_sim

@@ -1,5 +1,6 @@
 #include "storage/destroy.h"
 
+#include "common/base/check.h"
 #include "storage/checkpoint.h"
 #include "storage/journal/journal.h"
 
@@ -51,6 +52,10 @@ base::Status remove_rows(const Log::Place& place, WriteBatch& rows) {
 }
 
 std::vector<base::Status> destroy_logs(std::span<const Log::Place> places) {
+    // One write deletes all rows. Rows that outlived their files would keep the log from opening.
+    for (const Log::Place& place : places) {
+        CHECK(place.store == places.front().store) << place.directory << " has another store";
+    }
     auto out = forget_in_journal(places);
     WriteBatch rows;
     for (size_t i = 0; i < places.size(); ++i)

@@ -159,6 +159,9 @@ base::Status LogCompaction::end_swap(cleaner::Swap swap, const base::Status& out
         log_.segments_, [&](const auto& s) { return s->base() == copy.segment->base(); });
     const auto count = static_cast<ptrdiff_t>(copy.sources.size());
     CHECK(log_.segments_.end() - at > count) << "segments went while they were replaced";
+    // Nothing else changes closed segments during a swap.
+    CHECK((*at)->file() == copy.sources.front() && at[count - 1]->file() == copy.sources.back())
+        << log_.name() << ": the sources of segment " << (*at)->base() << " have changed";
     *at = std::move(copy.segment);
     log_.segments_.erase(at + 1, at + count);
     if (copy.forgotten > 0) forget_below(copy.forgotten);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/check.h"
 #include "storage/future_log.h"
 #include "storage/journal/journal.h"
 #include "storage/lost_records.h"
@@ -139,6 +140,10 @@ base::Status LogMove::sync_source() {
 /// Both directories hold the same synced records, and the row `generation` decides between them.
 /// The old one loses its name first, so that no release ever finds two logs.
 base::Status LogMove::commit(FutureLog& future) {
+    // The old directory is given up only when it is synced, and no other thread writes to it.
+    CHECK(log_.mark_.offset == log_.end() && !log_.in_flight_ && !log_.compaction_.swapping())
+        << log_.name() << ": moves with recovery point " << log_.mark_.offset << ", end "
+        << log_.end();
     const Log::Place& from = future.from_;
     const Log::Place& to = future.to_;
     RETURN_IF_ERROR(from.disk->rename(from.directory, moving_directory(from)));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "common/base/check.h"
 #include "storage/partition_log.h"
 #include "storage/scrub.h"
 
@@ -128,6 +129,10 @@ base::Status LogRepair::install(std::unique_ptr<SegmentCopy> copy) {
         copy->discard();
         return ready;
     }
+    // A repair replaces only a damaged segment, and with exactly the same offsets.
+    CHECK((*at)->damaged() && copy->fresh_->base() == (*at)->base() &&
+          copy->fresh_->end() == (*at)->end())
+        << log_.name() << ": repair of segment " << (*at)->base();
     RETURN_IF_ERROR(copy->fresh_->take_place());
     *at = std::move(copy->fresh_);
     log_.compaction_.forget_below((*at)->end());  // its source may have compacted it

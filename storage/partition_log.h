@@ -185,7 +185,7 @@ class PartitionLog final : public Log {
     base::Status replace_segments(base::Offset base);
     base::Status restore_producers(base::Offset end);
     std::vector<SegmentFacts> facts() const;
-    base::Result<size_t> remove(const Retention&, base::TimestampMs now);
+    base::Result<size_t> remove(const Retention&, base::Offset limit, base::TimestampMs now);
     /// What of the log it removes and why, for the log of this process.
     std::string describe(const Retention&, base::TimestampMs now) const;
     base::Status remove_segments(size_t count, base::TimestampMs now);

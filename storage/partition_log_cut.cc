@@ -1,6 +1,7 @@
 // What takes records away: truncation, a new beginning, a moved start, and retention.
 #include <algorithm>
 
+#include "common/base/check.h"
 #include "spdlog/spdlog.h"
 #include "storage/cleaner/reconcile.h"
 #include "storage/partition_log.h"
@@ -25,6 +26,7 @@ base::Status PartitionLog::truncate_to(base::Offset offset) {
     RETURN_IF_ERROR(leave_journal());
     size_t segment = 0;
     ASSIGN_OR_RETURN(const SegmentCut cut, cut_place(offset, segment));
+    CHECK(cut.end <= offset) << name() << ": truncation at " << offset << " keeps " << cut.end;
 
     // Were the stored recovery point past the new end after a crash, records would seem lost.
     const bool below_mark = cut.end < mark_.offset;
@@ -62,6 +64,11 @@ base::Result<SegmentCut> PartitionLog::cut_place(base::Offset offset, size_t& se
 /// Everything that stays is on disk afterwards, and no crash brings back what went: bytes of an
 /// older leader must not show up behind those that a newer one appends.
 base::Status PartitionLog::cut_segments(size_t segment, const SegmentCut& cut) {
+    // The records that take these offsets next must not count as synced or committed.
+    CHECK(std::max({mark_.offset, durable_.offset, high_watermark_}) <= cut.end)
+        << name() << ": truncation at " << cut.end << " leaves recovery point " << mark_.offset
+        << ", synced end " << durable_.offset << ", high watermark " << high_watermark_;
+    CHECK(!compaction_.swapping()) << name() << ": truncation while compaction replaces segments";
     std::vector<std::shared_ptr<io::File>> unsynced = std::exchange(dirty_, {});
     if (in_flight_) {
         unsynced.insert(unsynced.end(), in_flight_->files.begin(), in_flight_->files.end());
@@ -125,6 +132,7 @@ base::Status PartitionLog::restart_at(base::Offset offset) {
 }
 
 base::Status PartitionLog::begin_anew(base::Offset offset, Producers producers) {
+    CHECK(!compaction_.swapping()) << name() << ": restart while compaction replaces segments";
     // The intent is stored first: whatever a crash leaves of the files, the next start ends it.
     start_ = offset;
     high_watermark_ = std::min(high_watermark_, offset);
@@ -153,6 +161,8 @@ base::Status PartitionLog::begin_anew(base::Offset offset, Producers producers) 
 }
 
 base::Status PartitionLog::replace_segments(base::Offset base) {
+    // Without the stored intent, a crash from here on would look like lost records.
+    CHECK(restarting_ && start_ == base) << name() << ": unplanned restart at " << base;
     const auto created_at = active().created_at();
     if (active().has_file()) {
         for (auto it = segments_.rbegin(); it != segments_.rend(); ++it) {
@@ -197,14 +207,14 @@ base::Result<size_t> PartitionLog::apply_retention(base::Offset limit, base::Tim
         spdlog::debug(
             "[{}] retention keeps all {} segments, {} bytes, oldest with records of {} ms ago",
             name(), segments_.size(), size_bytes(), now - segments_.front()->age_mark());
-    return remove(decided, now);
+    return remove(decided, limit, now);
 }
 
 base::Result<size_t> PartitionLog::remove_deleted(base::Offset limit, base::TimestampMs now) {
     RETURN_IF_ERROR(health_);
     if (compaction_.swapping() || segments_.size() < 2 || segments_.front()->end() > start_)
         return 0;
-    return remove(decide_deleted(facts(), start_, limit), now);
+    return remove(decide_deleted(facts(), start_, limit), limit, now);
 }
 
 base::Offset PartitionLog::expired_segment_end(base::TimestampMs now) const {
@@ -216,9 +226,17 @@ void PartitionLog::skip_delete_delay() {
     for (auto& deletion : deletions_) deletion.due = at_once;
 }
 
-base::Result<size_t> PartitionLog::remove(const Retention& decided, base::TimestampMs now) {
+base::Result<size_t> PartitionLog::remove(const Retention& decided, base::Offset limit,
+                                          base::TimestampMs now) {
     if (decided.remove == 0) return 0;
     if (decided.roll_first) RETURN_IF_ERROR(roll(now));
+    CHECK(decided.remove < segments_.size()) << name() << ": retention removes the active segment";
+    const base::Offset removed_end = segments_[decided.remove - 1]->end();
+    CHECK(removed_end <= limit) << name() << ": retention up to " << removed_end
+                                << ", past its limit " << limit;
+    // Without cleanup.policy=delete, only records below the log start are removed.
+    CHECK(config_.cleanup_delete || removed_end <= start_)
+        << name() << ": retention up to " << removed_end << ", past the log start " << start_;
     // That snapshot is all that will be left of the producers in these segments.
     if (snapshot_files_.is_writing(segments_[decided.remove]->base())) return 0;
     // The segment that holds the start from now on must not be lost.
@@ -253,6 +271,7 @@ std::string PartitionLog::describe(const Retention& decided, base::TimestampMs n
 
 /// The new start is stored before a file goes: else the next start would find records missing.
 base::Status PartitionLog::remove_segments(size_t count, base::TimestampMs now) {
+    CHECK(!compaction_.swapping()) << name() << ": retention while compaction replaces segments";
     const base::Offset first = segments_[count]->base();
     start_ = std::max(start_, first);
     lineage_.cut_front(start_);
@@ -289,6 +308,7 @@ base::Status PartitionLog::maintain(base::TimestampMs now) {
             ++it;
             continue;
         }
+        CHECK(it->path.ends_with(deleted_suffix)) << it->path << " was not removed from the log";
         if (auto gone = place_.disk->remove(it->path); !gone.ok() && !absl::IsNotFound(gone)) {
             return fence(gone);
         }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "common/base/check.h"
 #include "storage/lost_records.h"
 #include "storage/torn.h"
 
@@ -156,6 +157,7 @@ base::Status Recovery::drop_below_start() {
             any_below ? newest_readable(place_, out_.snapshots, newest_usable_snapshot()) : 0;
         auto keep = std::upper_bound(bases_.begin(), above, known_to);
         if (keep != bases_.begin()) --keep;
+        CHECK(*keep <= was_.start) << place_.label() << ": recovery removes the log start";
         // What stays must outlast what goes, even if this recovery is interrupted.
         if (keep != bases_.begin()) {
             RETURN_IF_ERROR(place_.disk->sync_directory(place_.directory));
@@ -325,6 +327,9 @@ base::Status Recovery::check_high_watermark(base::Offset end) {
 
 /// Ends the log at the end of `segment`.
 base::Status Recovery::cut(Segment& segment, const base::Status& why) {
+    // Damage below the recovery point is reported, and never truncated.
+    CHECK(!missing_records(segment))
+        << place_.label() << ": recovery truncates at " << segment.end();
     changed_ = names_changed_ = true;  // the segment's index goes
     uint64_t bytes = segment.file()->size() - segment.bytes();
     for (auto it = bases_.rbegin(); it != bases_.rend() && *it > segment.base(); ++it) {

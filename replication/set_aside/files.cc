@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/base/check.h"
 #include "spdlog/spdlog.h"
 
 namespace replication::set_aside {
@@ -51,6 +52,7 @@ SizeLimit Files::size_limit(uint64_t max_bytes, uint64_t used_bytes) const {
 }
 
 void Files::remove(const std::string& path) {
+    CHECK(path.starts_with(directory_of(dir_->path()) + "/")) << path << " is not a set-aside file";
     const auto removed = dir_->disk().remove(path);
     if (removed.ok() || absl::IsNotFound(removed)) known_.erase(path);
     else spdlog::warn("failed to delete {}: {}", path, base::message(removed));

@@ -56,6 +56,8 @@ base::Result<std::vector<int64_t>> list_backups(Objects& objects) {
             ids.push_back(id);
     }
     std::ranges::sort(ids);
+    // If a store listed a backup twice, retention would take it for its own successor.
+    ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
     return ids;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/check.h"
 #include "services/backup/catalog.h"
 #include "storage/tiering/names.h"
 
@@ -28,6 +29,7 @@ struct Retained {
     /// The newest, the oldest, and those whose parent is not the one before. Any other has only its
     /// own objects and its parent's.
     std::vector<Manifest> roots;
+    int64_t oldest_id = -1;  // of the backups that stay and are readable, as it is listed
     base::Status unreadable;
 };
 
@@ -45,6 +47,7 @@ base::Result<Retained> find_retained(Objects& objects, int64_t retention_ms,
             continue;
         }
         is_old = retention_ms >= 0 && now - manifest->time_ms() >= retention_ms;
+        out.oldest_id = out.expired.back();
         if (!later) out.roots.push_back(*manifest);
         else if (later->parent_nonce() != manifest->nonce()) out.roots.push_back(*later);
         later = *std::move(manifest);
@@ -58,7 +61,13 @@ base::Result<Retained> find_retained(Objects& objects, int64_t retention_ms,
 base::Result<size_t> apply_retention(Objects& objects, int64_t retention_ms,
                                      base::TimestampMs now) {
     ASSIGN_OR_RETURN(const Retained retained, find_retained(objects, retention_ms, now));
-    for (const int64_t id : retained.expired) RETURN_IF_ERROR(objects.remove(manifest_key(id)));
+    CHECK(retention_ms >= 0 || retained.expired.empty()) << "backups expire without a retention";
+    for (const int64_t id : retained.expired) {
+        // A backup expires only if a newer one stays whose manifest is readable.
+        CHECK(!retained.roots.empty() && id < retained.oldest_id)
+            << "backup " << id << " expires, but the oldest that stays is " << retained.oldest_id;
+        RETURN_IF_ERROR(objects.remove(manifest_key(id)));
+    }
     RETURN_IF_ERROR(retained.unreadable);
     if (retained.roots.empty()) return 0;
     std::set<std::string> used;

@@ -1,5 +1,7 @@
 #include "storage/cleaner/swap.h"
 
+#include "common/base/check.h"
+
 namespace storage::cleaner {
 
 /// Each step is durable before the next begins. One rename commits the copy. The other sources are
@@ -9,6 +11,11 @@ namespace storage::cleaner {
 base::Status Swap::run() {
     const std::lock_guard running(guard_->running);
     if (guard_->log_closed) return absl::CancelledError("the log is closed");
+    // A source is removed only if the copy covers its offsets.
+    for (const base::Offset base : merged_) {
+        CHECK(copy_.segment->base() < base && base < copy_.segment->end())
+            << directory_ << ": segment " << base << " is not part of its compacted copy";
+    }
     RETURN_IF_ERROR(store_->write({}, Store::Durability::synced));
     // The old file's index must never be found beside the new file.
     RETURN_IF_ERROR(remove_index(*disk_, directory_, copy_.segment->base()));

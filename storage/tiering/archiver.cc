@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "common/base/backoff.h"
+#include "common/base/check.h"
+#include "common/base/contains.h"
 #include "spdlog/spdlog.h"
 #include "storage/tiering/claim.h"
 
@@ -174,6 +176,7 @@ void Archiver::finish(const base::Status& status) {
 // ----------------------------------------------------------------------------------------- tasks
 
 void Archiver::drop() {
+    CHECK(!reason_to_drop().empty()) << leadership_.name << ": drops a tier that is still needed";
     spdlog::info("[{}] deleting all its records in the bucket: {}", leadership_.name,
                  reason_to_drop());
     const base::Offset start = std::max(tier_.start, log_.start());
@@ -217,6 +220,8 @@ void Archiver::trim(Change change) {
     Manifest& entries = change.manifest;
     const auto kept = entries.begin() + static_cast<ptrdiff_t>(expired_entries(entries));
     for (auto entry = entries.begin(); entry != kept; ++entry) {
+        // A page stands for many objects, of which only the oldest may have expired.
+        CHECK(!entry->is_page()) << leadership_.name << ": retention deletes page " << entry->name;
         change.garbage.push_back(folder_ + entry->name);
         change.tier.start = std::max(change.tier.start, entry->end);
     }
@@ -305,8 +310,16 @@ void Archiver::sweep(const Bucket::Keys& keys) {
 /// Takes the manifest, its pages and their entries out of the garbage, and then deletes the rest.
 void Archiver::continue_sweep(Sweep sweep) {
     if (sweep.unread.empty()) {
+        // Metadata that is older than the bucket would take committed objects for garbage.
+        CHECK(is_bucket_checked_) << leadership_.name << ": sweeps with unchecked metadata";
         Bucket::Keys keys;
-        for (const std::string& name : sweep.garbage) keys.push_back(folder_ + name);
+        for (const std::string& name : sweep.garbage) {
+            // An object of a later version may still be committed.
+            const auto version = version_in(name);
+            CHECK(version && *version <= tier_.version)
+                << leadership_.name << ": sweeps " << name << " at version " << tier_.version;
+            keys.push_back(folder_ + name);
+        }
         return context_.bucket.remove(
             std::move(keys), guarded([this, next = sweep.next_version](const base::Status& status) {
                 if (status.ok()) sweep_version_ = next;
@@ -393,6 +406,8 @@ void Archiver::resolve_proposal() {
         sweep_version_ = std::min(tier_.version, change.tier.version);
         return finish(base::ok());
     }
+    CHECK(tier_.manifest.empty() || !base::contains(change.garbage, folder_ + tier_.manifest))
+        << leadership_.name << ": deletes its committed manifest " << tier_.manifest;
     if (!change.manifest.empty())
         manifest_ = std::make_shared<const Manifest>(std::move(change.manifest));
     context_.bucket.remove(std::move(change.garbage), guarded([this](const base::Status& status) {
