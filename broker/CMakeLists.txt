@@ -27,7 +27,6 @@ moldau_library(broker
         replicas/throttles.cc replicas/traffic_rates.cc
         requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
         requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
-        requests/planned_moves.cc requests/produce_forwarding.cc
         requests/markers.cc requests/produce_routing.cc requests/quota_wait.cc requests/quotas.cc
         requests/read_replicas.cc requests/refused_batches.cc requests/relay.cc requests/resolve.cc requests/rights.cc
         requests/schema_check.cc requests/schema_validator.cc requests/worker_job.cc
@@ -105,7 +104,7 @@ moldau_test(broker_test
     SOURCES
         backup/compaction_pauses_test.cc settings_test.cc
         access/jwks_endpoint_test.cc access/keys_test.cc access/passwords_test.cc access/refresh_schedule_test.cc
-        handlers/produce_forwarding_test.cc handlers/share_fetch_test.cc
+        handlers/share_fetch_test.cc
         handlers/delegation_tokens_test.cc handlers/quotas_test.cc handlers/rights_test.cc
         membership/call_outcome_test.cc membership/clean_stop_test.cc membership/controller_link_test.cc
         membership/initial_users_test.cc membership/older_controller_test.cc membership/session_test.cc
@@ -117,8 +116,7 @@ moldau_test(broker_test
         replicas/share_drain_gate_test.cc
         replicas/deleted_space_test.cc replicas/throttles_test.cc replicas/traffic_rates_test.cc
         requests/cluster_view_test.cc requests/frames_test.cc requests/leader_view_test.cc requests/lost_leaders_test.cc
-        requests/markers_test.cc requests/pipeline_test.cc requests/planned_moves_test.cc
-        requests/produce_routing_test.cc
+        requests/markers_test.cc requests/pipeline_test.cc requests/produce_routing_test.cc
         requests/produce_window_test.cc requests/refused_batches_test.cc requests/resolve_test.cc
         requests/schema_validator_test.cc requests/share_state_caller_test.cc
         requests/transaction_gate_test.cc requests/transaction_links_test.cc requests/tunnel_test.cc

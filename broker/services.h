@@ -28,7 +28,6 @@ class ClientUsage;
 class ControllerLink;
 class FairWorker;
 class MetadataFollower;
-class ProduceForwarding;
 class ProducerIds;
 class SchemaRegistry;
 class SchemaValidator;
@@ -58,9 +57,8 @@ struct Services {
     share::Leaders* share_leaders = nullptr;      // set later, as it depends on the others
     SchemaValidator* schema_validator = nullptr;  // likewise
     SchemaRegistry* schema_registry = nullptr;    // likewise
-    ProduceForwarding* produce_forwarding = nullptr;  // likewise
-    FairWorker* request_worker = nullptr;             // likewise; runs the costly parts of requests
-    BackupService* backups = nullptr;                 // likewise
+    FairWorker* request_worker = nullptr;         // likewise; runs the costly parts of requests
+    BackupService* backups = nullptr;             // likewise
 };
 
 }  // namespace broker

@@ -136,7 +136,7 @@ PURE = [
     r"common/security/\w+/\w+",
     r"storage/(retention|cleaner/(filter|gap|key_map|plan|purged|settled)|journal/(frame|space))",
     r"broker/(metrics/changes|monitor/probes|console/(charts|safety|timeline))",
-    r"broker/(requests/(planned_moves|produce_window)|rpc/produce_queues)",
+    r"broker/(requests/produce_window|rpc/produce_queues)",
     r"client/(cluster/(addresses|liveness)|consumer/record_cursor|producer/(batch|record_buffer|send_queue)|wire/\w+)",
     r"cli/apply/(export|plan|plan_(acls|quotas|schemas|topics|users)|yaml_\w+)",
     r"common/kafka_client/(lag|quorum|search)",

@@ -7,7 +7,6 @@
 #include "broker/handlers/handlers.h"
 #include "broker/requests/append.h"
 #include "broker/requests/auditing.h"
-#include "broker/requests/produce_forwarding.h"
 #include "broker/requests/quota_wait.h"
 #include "broker/requests/quotas.h"
 #include "broker/requests/resolve.h"
@@ -168,62 +167,21 @@ class Produce : public std::enable_shared_from_this<Produce> {
                 return broker::authorization_error(*call, to_produce, name);
             };
         const auto batch = data.records ? writable(data.records->bytes()) : base::MutableView();
-        if (is_forwardable(batch)) {
-            ask.sender = Sender{client()};
-            call_->leader_view->on_forwardable_batch();
-        }
         ++left_;
         broker::append(call_->services, call_->local, ask, batch, call_,
-                       [self = shared_from_this(), t, p](const AppendOutcome& done) {
-                           const bool may_have_moved =
-                               done.error.code == ErrorCode::not_leader_or_follower &&
-                               done.not_appended;
-                           if (!may_have_moved || !self->try_forward(t, p))
-                               self->finished(t, p, done);
+                       [self = shared_from_this(), t, p,
+                        is_tracked = may_lack_retries(batch)](const AppendOutcome& done) {
+                           if (is_tracked && done.error.code == ErrorCode::none)
+                               self->call_->leader_view->on_written(done.partition);
+                           self->finished(t, p, done);
                        });
     }
 
-    /// Hashed on first use, as only forwardable batches need it.
-    ClientKey client() {
-        if (!client_) client_ = client_key(call_->client_host, call_->client_id);
-        return *client_;
-    }
-
-    /// Producers with an id always retry, and those with acks=0 get no errors.
-    bool is_forwardable(base::View bytes) const {
-        if (bytes.size() < kafka::batch_header_size || kafka::BatchView(bytes).has_producer())
-            return false;
-        // The new leader would not know that this version forbids zstd.
-        if (call_->version < 7 && kafka::BatchView(bytes).codec() == kafka::Codec::zstd)
-            return false;
-        return (request_.acks == 1 || request_.acks == -1) && call_->leader_view &&
+    /// Producers with an id always retry, and so does librdkafka after a move.
+    bool may_lack_retries(base::View batch) const {
+        return batch.size() >= kafka::batch_header_size &&
+               !kafka::BatchView(batch).has_producer() && call_->leader_view &&
                differs(*call_, Difference::forward_after_move);
-    }
-
-    /// Returns whether the batch, which is authorized and charged, is passed on to the new leader.
-    bool try_forward(size_t t, size_t p) {
-        const auto& requested = request_.topic_data[t];
-        const auto& data = requested.partition_data[p];
-        if (!data.records || !is_forwardable(data.records->bytes())) return false;
-        const auto topic =
-            find_topic(*call_->local.image, {requested.name, requested.topic_id, by_id()});
-        // The new leader would take a batch for an internal topic for one of this broker's own.
-        if (!topic || !metadata::topic_policy(*topic).clients_may_write()) return false;
-        auto& forwarding = *call_->services.produce_forwarding;
-        if (!forwarding.should_forward(*call_, {topic->id, data.index})) return false;
-        ForwardedBatch batch{.partition = {topic->id, data.index},
-                             .acks = request_.acks,
-                             .timeout = std::chrono::milliseconds(std::max(request_.timeout_ms, 1)),
-                             .client = client(),
-                             .bytes = writable(data.records->bytes()),
-                             .owner = call_->frame.memory};
-        reply_.run_exclusively(
-            [self = shared_from_this(), &forwarding, batch = std::move(batch), t, p]() mutable {
-                forwarding.forward(
-                    self->call_, std::move(batch),
-                    [self, t, p](const AppendOutcome& done) { self->finished(t, p, done); });
-            });
-        return true;
     }
 
     void finished(size_t t, size_t p, const AppendOutcome& done) {
@@ -244,8 +202,6 @@ class Produce : public std::enable_shared_from_this<Produce> {
         if (out.error_code == ErrorCode::not_leader_or_follower) {
             out.current_leader = {done.leader.value, done.leader_epoch};
             add_endpoint(response_.node_endpoints, *call_, done.leader);
-            if (call_->leader_view)
-                call_->leader_view->on_redirected(call_->local.newest->position().index);
         }
         done_one();
     }
@@ -280,7 +236,6 @@ class Produce : public std::enable_shared_from_this<Produce> {
     Response response_;
     std::optional<TransactionalClient> transactional_;  // none: it named no transactional id
     std::optional<kafka::Error> why_no_transaction_;
-    std::optional<ClientKey> client_;
     size_t left_ = 0;
     bool failed_ = false;
     bool redirected_ = false;

@@ -78,7 +78,6 @@ class TestBroker {
 
     Services& services() { return *services_; }
     Local& local() { return *locals_.front(); }
-    const std::vector<std::unique_ptr<Local>>& locals() const { return locals_; }
     io::FakeShards& shards() { return shards_; }
 
     /// Applies records as if the controller had committed them.

@@ -145,8 +145,6 @@ Connection::Connection(Services& services, Local& local, std::unique_ptr<io::Str
       last_active_(start_time_) {
     if (login_)
         frames_.set_most(std::min(max_bytes_before_login, services.settings.max_request_bytes));
-    // A relay routes each request to the current leader, where it would overtake a forwarded one.
-    if (services.settings.single_endpoint || client_.origin == Origin::broker) end_forwarding();
 }
 
 void Connection::start() { pump(); }
@@ -290,6 +288,7 @@ void Connection::note_request(const kafka::Request& request) {
         family_ = family_named_by(request, services_.settings);
     if (key == join_group || key == sync_group || key == heartbeat || key == offset_commit)
         leader_view_->pin();
+    idle_check_.reset();  // the response will name the new leaders, or the connection is in use
     closing_.on_request(key);
     if (key == produce && closing_.is_draining()) delay_close(GracefulClose::produce_silence_ms);
 }
@@ -446,11 +445,10 @@ void Connection::close(const std::string& why) {
     spdlog::debug("connection from {} closed: {}", peer_, why);
     memory_wait_.reset();
     close_delay_.reset();
-    silence_timer_.reset();
+    idle_check_.reset();
     pause_timer_.reset();
     held_.reset();
     exclusive_waits_.clear();
-    end_forwarding();  // a retry could land behind the batches of the client's next connection
     if (relay_) relay_->close();
     if (login_) login_->stop();
     if (close_hook_->run) close_hook_->run();

@@ -55,10 +55,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     /// broker.
     void leader_lost(const LostLeader&);
     /// Closes the connection gracefully, unless it carries a group's requests or acks=0 records.
-    /// Batches are forwarded until their producer pauses.
     void send_away();
-    /// From now on, rejects the batches of partitions that have moved.
-    void end_forwarding() { leader_view_->end_forwarding(); }
+    /// This broker has lost leaderships. Closes the connection if it is idle, and its producer may
+    /// lack retries and has no partition left here. The client then refreshes its metadata before
+    /// it sends again (docs/decisions/0052-produces-are-not-forwarded-after-a-move.md).
+    void leaders_moved();
     /// Whether there was traffic after that time, or the connection is still draining.
     bool served_after(base::InstantMs) const;
     /// Drops the connection without sending outstanding responses.
@@ -97,9 +98,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     // In connection_close.cc.
     /// See GracefulClose::may_be_stalled().
     void close_if_stalled(base::InstantMs now);
-    /// See GracefulClose::pause_left_ms().
-    void close_in_pause(base::InstantMs waiting_since);
-    void redirect_and_close(base::InstantMs delay_ms);
+    void close_if_idle();
     /// Starts a graceful close: rejects produces, responds to all requests received, and then shuts
     /// down the sending side, but not before `delay_ms` has passed.
     void begin_close(base::InstantMs delay_ms);
@@ -130,7 +129,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     const std::shared_ptr<CloseHook> close_hook_ = std::make_shared<CloseHook>();
     GracefulClose closing_;
     std::unique_ptr<io::Timer> close_delay_;
-    std::unique_ptr<io::Timer> silence_timer_;  // while close_in_pause() waits
+    std::unique_ptr<io::Timer> idle_check_;   // after leaders_moved(), until the next request
     bool fetches_by_quota_ = false;           // a Fetch that counts against a quota is in progress
     std::unique_ptr<io::Timer> pause_timer_;  // while the client is over its quota
     base::InstantMs paused_until_ = 0;

@@ -40,32 +40,37 @@ void Connection::close_if_stalled(base::InstantMs now) {
     send_away();
 }
 
-void Connection::send_away() {
-    if (open_ && leader_view_->forwards()) close_in_pause(io::monotonic_clock());
-    else redirect_and_close(GracefulClose::produce_silence_ms);
+void Connection::leaders_moved() {
+    // With single.endpoint any broker accepts the client's requests.
+    if (!open_ || relay_ || client_.origin == Origin::broker) return;
+    const auto is_led_here = [this](const base::TopicPartition& id) {
+        const auto* partition = local_.newest->partition(id);
+        return partition != nullptr && partition->leader == services_.settings.id;
+    };
+    if (!leader_view_->on_leaders_moved(is_led_here)) return;
+    // The delay also lets the new leaders take over before the client requests metadata.
+    idle_check_ = local_.shard.after(std::chrono::milliseconds(GracefulClose::produce_silence_ms),
+                                     [this] { close_if_idle(); });
 }
 
-void Connection::close_in_pause(base::InstantMs waiting_since) {
-    const auto now = io::monotonic_clock();
-    const bool idle = pipeline_.size() == 0 && writing_.empty() && !frames_.inside_frame();
-    const auto left =
-        GracefulClose::pause_left_ms(now - waiting_since, idle ? now - last_active_ : 0);
-    if (!left) return redirect_and_close(GracefulClose::produce_silence_ms);
-    if (*left == 0) return redirect_and_close(0);
-    silence_timer_ = local_.shard.after(std::chrono::milliseconds(*left), [this, waiting_since] {
-        const auto fired = std::move(silence_timer_);
-        close_in_pause(waiting_since);
-    });
-}
-
-void Connection::redirect_and_close(base::InstantMs delay_ms) {
-    end_forwarding();
+void Connection::close_if_idle() {
+    const auto fired = std::move(idle_check_);
+    if (pipeline_.size() > 0 || !writing_.empty() || frames_.inside_frame()) return;
+    // kafka-python discards a response that arrives together with the close.
+    if (io::monotonic_clock() - last_active_ < GracefulClose::produce_silence_ms / 2) return;
     leader_view_->mark_stale();
-    if (leader_view_->stale()) begin_close(delay_ms);
+    if (!leader_view_->stale()) return;
+    spdlog::debug("closing the connection from {}: its partitions have moved", peer_);
+    begin_close(0);
+}
+
+void Connection::send_away() {
+    leader_view_->mark_stale();
+    if (leader_view_->stale()) begin_close(GracefulClose::produce_silence_ms);
 }
 
 bool Connection::served_after(base::InstantMs at) const {
-    return silence_timer_ || closing_.is_draining() || (!closing_.has_begun() && last_active_ > at);
+    return closing_.is_draining() || (!closing_.has_begun() && last_active_ > at);
 }
 
 void Connection::begin_close(base::InstantMs delay_ms) {

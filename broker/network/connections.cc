@@ -207,8 +207,6 @@ void Connections::admitted(std::unique_ptr<io::Stream> stream, const std::string
         of_shard_[shard].connections.erase(weak.lock());
         release(listener, address);
     });
-    // stop() will cut this connection, so its client must be sent to the new leaders.
-    if (of_shard_[shard].sent_away) connection->end_forwarding();
     if (of_shard_[shard].started) connection->start();
 }
 
@@ -245,6 +243,13 @@ void Connections::leader_lost(const LostLeader& lost) {
         });
 }
 
+void Connections::leaders_moved() {
+    for (size_t i = 0; i < of_shard_.size(); ++i)
+        services_.shards.at(i).post([this, i] {
+            for (const auto& connection : of_shard_[i].connections) connection->leaders_moved();
+        });
+}
+
 size_t Connections::count(const std::function<bool(Connection&)>& is) {
     std::vector<std::promise<size_t>> found(of_shard_.size());
     for (size_t i = 0; i < of_shard_.size(); ++i)
@@ -261,8 +266,6 @@ size_t Connections::count(const std::function<bool(Connection&)>& is) {
 
 void Connections::send_away() {
     const auto until = io::monotonic_clock() + drain_timeout.count();
-    for (size_t i = 0; i < of_shard_.size(); ++i)
-        services_.shards.at(i).post([this, i] { of_shard_[i].sent_away = true; });
     auto busy = count([](Connection& c) { return c.send_away(), true; });
     while (busy > 0 && io::monotonic_clock() < until) {
         std::this_thread::sleep_for(drain_quiet_period);

@@ -33,6 +33,8 @@ class Connections {
     void start();
     /// See Connection::leader_lost(). From any thread.
     void leader_lost(const LostLeader&);
+    /// See Connection::leaders_moved(). From any thread.
+    void leaders_moved();
     /// Ends every connection, as Connection::send_away() does, and serves those that come in their
     /// place until no client asks for anything any more, for a second at most; blocks until then.
     /// For when others lead what was led here: a client whose connection breaks asks who leads, but
@@ -48,7 +50,6 @@ class Connections {
         std::list<std::unique_ptr<io::Timer>> waits;  // of connections that came too fast
         std::map<std::string, identity::LoginRules, std::less<>> logins;  // by listener
         bool started = false;
-        bool sent_away = false;
         bool stopped = false;
     };
 

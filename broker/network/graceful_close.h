@@ -1,7 +1,5 @@
 #pragma once
-#include <algorithm>
 #include <cstdint>
-#include <optional>
 
 #include "common/base/time.h"
 #include "common/kafka/api.h"
@@ -26,20 +24,6 @@ class GracefulClose {
     static constexpr base::InstantMs half_closed_timeout_ms = 10'000;
     /// A client that is silent for this long after AddOffsetsToTxn may be stalled.
     static constexpr base::InstantMs stalled_after_ms = 500;
-
-    /// A producer whose batches are forwarded fails a request that crosses the close, so the close
-    /// waits this long for a pause. kafka-python discards a response that arrives together with the
-    /// close, so a pause of `produce_silence_ms` is preferred for the first half of that time.
-    static constexpr base::InstantMs max_pause_wait_ms = 400;
-    static constexpr base::InstantMs short_pause_ms = 2;
-
-    /// How much longer such a producer must stay silent; nullopt: it is too late to wait for that.
-    static std::optional<base::InstantMs> pause_left_ms(base::InstantMs waited_ms,
-                                                        base::InstantMs silent_ms) {
-        const auto pause = waited_ms < max_pause_wait_ms / 2 ? produce_silence_ms : short_pause_ms;
-        if (silent_ms < pause && waited_ms >= max_pause_wait_ms) return std::nullopt;
-        return std::max<base::InstantMs>(pause - silent_ms, 0);
-    }
 
     bool has_begun() const { return state_ != State::open; }
     bool is_draining() const { return state_ == State::draining; }

@@ -71,14 +71,5 @@ TEST(GracefulClose, SilenceBetweenAddOffsetsAndEndTxnMayBeAStall) {
     EXPECT_FALSE(closing.may_be_stalled(silence));
 }
 
-TEST(GracefulClose, WaitsForALongPauseThenForAShortOneThenNoMore) {
-    constexpr auto timeout = GracefulClose::max_pause_wait_ms;
-    EXPECT_EQ(GracefulClose::pause_left_ms(0, 1000), 0);
-    EXPECT_EQ(GracefulClose::pause_left_ms(0, 5), GracefulClose::produce_silence_ms - 5);
-    EXPECT_EQ(GracefulClose::pause_left_ms(timeout / 2, 0), GracefulClose::short_pause_ms);
-    EXPECT_EQ(GracefulClose::pause_left_ms(timeout, 5), 0);
-    EXPECT_EQ(GracefulClose::pause_left_ms(timeout, 0), std::nullopt);
-}
-
 }  // namespace
 }  // namespace broker

@@ -13,7 +13,7 @@
 #include "broker/network/client_ports.h"
 #include "broker/node/node_parts.h"
 #include "broker/peers/share_drain_calls.h"
-#include "broker/rpc/broker_produce.h"
+#include "broker/replicas/changed_partitions.h"
 #include "common/io/host.h"
 #include "common/io/posix_disk.h"
 #include "common/io/run_on.h"
@@ -225,7 +225,6 @@ base::Status Node::Parts::open_broker(BucketSetup bucket) {
                                                    *forwarder, *share_state, share_state.get()});
     open_registry();
     open_request_worker();
-    open_produce_forwarding();
     open_share_leaders();
     cluster_links = std::make_unique<linking::Links>(*services, locals);
     RETURN_IF_ERROR(open_backups());
@@ -289,12 +288,6 @@ void Node::Parts::open_request_worker() {
     services->request_worker = request_worker.get();
 }
 
-void Node::Parts::open_produce_forwarding() {
-    produce_forwarding = std::make_unique<ProduceForwarding>(
-        settings, locals, std::bind_front(rpc::send_forwarded_batch, std::ref(*forwarder)));
-    services->produce_forwarding = produce_forwarding.get();
-}
-
 void Node::Parts::open_share_leaders() {
     const auto max_sessions =
         config::ConfigView(settings.static_configs).broker_int("group.share.max.share.sessions");
@@ -313,7 +306,9 @@ void Node::Parts::open_share_leaders() {
         },
         [this](metadata::ImagePtr image, ShareDrainGate::DeltaPtr delta,
                std::chrono::milliseconds peer_delay) {
-            produce_forwarding->on_metadata(*image, *delta);
+            if (loses_leadership(*image, *delta, settings.id))
+                follower->when_at(image->position().index, home(),
+                                  [this] { connections->leaders_moved(); });
             follower->take(std::move(image), std::move(delta), peer_delay);
         });
 }

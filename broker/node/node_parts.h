@@ -31,7 +31,6 @@
 #include "broker/replicas/share_drain_gate.h"
 #include "broker/replicas/throttles.h"
 #include "broker/requests/lost_leaders.h"
-#include "broker/requests/produce_forwarding.h"
 #include "broker/requests/schema_validator.h"
 #include "broker/requests/share_state_links.h"
 #include "broker/requests/transaction_links.h"
@@ -131,7 +130,6 @@ class Node::Parts {
     std::shared_ptr<LoadReporter> load_reporter;
     std::unique_ptr<Health> health;
     std::unique_ptr<Services> services;
-    std::unique_ptr<ProduceForwarding> produce_forwarding;
     std::unique_ptr<rpc::ShareEnvironment> share_environment;
     std::unique_ptr<share::Leaders> share_leaders;
     std::unique_ptr<ShareDrainGate> share_drain_gate;  // on the home shard
@@ -161,7 +159,6 @@ class Node::Parts {
     void open_registry();
     base::Status open_backups();
     void open_request_worker();
-    void open_produce_forwarding();
     void stop_registry();
     void connect_replicas();
     void disconnect_replicas();

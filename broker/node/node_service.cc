@@ -253,7 +253,6 @@ base::Status Node::Parts::stop_broker() {
     if (console_client) console_client->stop();
     io::run_on(home(), [this] { lost_leaders->stop(); });
     connections->stop();
-    produce_forwarding->stop();
     stop_registry();
     for (const auto& local : locals)
         io::run_on(local->shard, [&] { share_leaders->stop(local->shard); });

@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <vector>
 
 #include "common/base/ids.h"
@@ -25,6 +26,14 @@ inline std::vector<ChangedPartition> changed_partitions(const metadata::Image& i
                 changed.push_back({id, before, image.partition(id)});
         }
     return changed;
+}
+
+/// Whether the delta moves the leadership of a partition away from that broker.
+inline bool loses_leadership(const metadata::Image& image, const metadata::Delta& delta,
+                             base::BrokerId broker) {
+    return std::ranges::any_of(changed_partitions(image, delta), [&](const auto& partition) {
+        return partition.before->leader == broker && partition.after->leader != broker;
+    });
 }
 
 }  // namespace broker

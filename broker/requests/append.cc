@@ -5,7 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/requests/produce_forwarding.h"
 #include "broker/requests/schema_validator.h"
 #include "broker/requests/transaction_gate.h"
 #include "broker/requests/transaction_links.h"
@@ -61,7 +60,6 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         outcome_.leader = found.leader;
         outcome_.leader_epoch = found.leader_epoch;
         id_ = found.id;
-        sender_ = request.sender;
         if (has_header() && header().has_producer()) {
             refused_batches_ = request.refused_batches;
             requested_partition_ = requested_partition(request);
@@ -243,10 +241,6 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
             return finish(
                 kafka::Error{earlier_error, "an earlier batch of this producer was rejected"}, true,
                 -1);
-        if (sender_ && sender_->forwarded && may_be_overtaken())
-            return finish(kafka::Error{kOvertaken, "its client writes to this leader directly"},
-                          true, -1);
-        const auto log_end = partition->log().end();
         in_append_call_ = true;
         times_.append_began = Clock::now();
         partition->append(
@@ -266,18 +260,6 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
         // Once it has finished, the times belong to the connection's shard.
         if (!is_finished_) times_.appended = Clock::now();
         in_append_call_ = false;
-        if (sender_ && !sender_->forwarded && partition->log().end() != log_end)
-            record_direct_batch();
-    }
-    bool may_be_overtaken() const {
-        const auto& shard = services_.partitions.home(id_);
-        return !services_.produce_forwarding->moves(shard).accepts_forwarded(id_, sender_->client,
-                                                                             shard.now());
-    }
-    void record_direct_batch() const {
-        const auto& shard = services_.partitions.home(id_);
-        services_.produce_forwarding->moves(shard).on_direct_batch(id_, sender_->client,
-                                                                   shard.now());
     }
 
     void finish(const kafka::Outcome<storage::Appended>& done, bool rejected, base::Offset start) {
@@ -296,6 +278,7 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
             self->outcome_.not_appended = false;
             self->outcome_.appended = *done;
             self->outcome_.log_start = start;
+            self->outcome_.partition = self->id_;
             self->done_(std::move(self->outcome_));
         });
     }
@@ -376,7 +359,6 @@ class AppendOperation : public std::enable_shared_from_this<AppendOperation> {
     storage::Sequences sequences_ = storage::Sequences::checked;
     bool guards_order_ = false;
     std::optional<AppendCondition> condition_;
-    std::optional<Sender> sender_;
     AppendOutcome outcome_;
     bool in_append_call_ = false;  // inside Partition::append; used on its shard
     bool is_finished_ = false;     // used on that shard too

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "broker/access/principal.h"
-#include "broker/requests/planned_moves.h"
 #include "broker/requests/refused_batches.h"
 #include "broker/requests/resolve.h"
 #include "broker/services.h"
@@ -29,14 +28,6 @@ struct TransactionalClient {
     bool knows_abortable = false;
 };
 
-/// The client of a batch that may be forwarded after a planned move.
-struct Sender {
-    ClientKey client = 0;
-    bool forwarded = false;  // by the previous leader
-};
-/// The error for a forwarded batch that a later one of its client may have overtaken.
-inline constexpr kafka::ErrorCode kOvertaken = kafka::ErrorCode::fenced_leader_epoch;
-
 /// What a client asks of one partition.
 struct AppendRequest {
     TopicRef topic;  // used during the call only
@@ -56,7 +47,6 @@ struct AppendRequest {
     /// A broker has built the batch. In the schema registry's topic, it is appended on the
     /// condition of schemas::Log::append(), and is otherwise rejected with OFFSET_OUT_OF_RANGE.
     bool from_broker = false;
-    std::optional<Sender> sender = std::nullopt;
     /// Null for the broker itself. It must live until the batch is done.
     const Principal* principal = nullptr;
 };
@@ -72,6 +62,7 @@ struct AppendOutcome {
     // As this broker knows; to be told with error 6, so that the client asks there (KIP-951).
     base::BrokerId leader{-1};
     base::LeaderEpoch leader_epoch = -1;
+    base::TopicPartition partition = {};  // set by append() on success
 };
 
 /// Checks a client's batch and appends it, if this broker leads the partition. Its header is

@@ -23,20 +23,15 @@ void LeaderView::on_topic_used(const base::TopicId& topic, base::InstantMs now) 
     if (std::ranges::any_of(watched_, led_topic)) mark_stale();
 }
 
-bool LeaderView::may_forward(int64_t moved_at) const {
-    return moved_at > redirected_at_ &&
-           (moved_at > last_move_at_ || forwarded_bytes_ <= kMaxForwardedBytes);
+void LeaderView::on_written(const base::TopicPartition& partition) {
+    if (written_.size() < kMaxWritten) written_.insert(partition);
 }
 
-void LeaderView::on_forwarded(int64_t moved_at, size_t bytes) {
-    if (moved_at > last_move_at_) {
-        last_move_at_ = moved_at;
-        forwarded_bytes_ = 0;
-    }
-    forwarded_bytes_ += bytes;
+bool LeaderView::on_leaders_moved(
+    const base::Function<bool(const base::TopicPartition&) const>& is_led_here) {
+    const auto moved = std::erase_if(written_, [&](const auto& id) { return !is_led_here(id); });
+    return moved > 0 && written_.empty();
 }
-
-void LeaderView::on_redirected(int64_t index) { redirected_at_ = std::max(redirected_at_, index); }
 
 void LeaderView::expire(base::InstantMs now) {
     std::erase_if(watched_, [&](const Watched& w) { return w.until <= now; });

@@ -1,12 +1,12 @@
 #pragma once
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <memory>
 #include <set>
 #include <vector>
 
+#include "common/base/function.h"
 #include "common/base/ids.h"
 #include "common/base/time.h"
 
@@ -23,8 +23,7 @@ struct LostLeader {
 };
 
 /// Tracks whether the client of one connection must refresh its metadata. A connection whose view
-/// is stale rejects produces and closes. It also decides how long the client's batches are
-/// forwarded instead. Pure; used on the connection's shard.
+/// is stale rejects produces and closes. Pure; used on the connection's shard.
 class LeaderView {
   public:
     /// A Metadata response named this leader.
@@ -43,20 +42,15 @@ class LeaderView {
     void mark_stale() { stale_ = stale_ || !pinned_; }
     bool stale() const { return stale_; }
 
-    /// The client has sent a batch of the kind that is forwarded after a planned move.
-    void on_forwardable_batch() { has_forwardable_ = true; }
-    /// Whether the client has sent such batches, and forwarding has not ended.
-    bool forwards() const { return has_forwardable_ && !stale_ && redirected_at_ != kForever; }
-    /// `moved_at`: the index of the metadata entry that moved the batch's partition away.
-    bool may_forward(int64_t moved_at) const;
-    void on_forwarded(int64_t moved_at, size_t bytes);
-    /// A batch got NOT_LEADER_OR_FOLLOWER while the metadata was at `index`. Those behind it are
-    /// rejected too, as they would overtake its retry.
-    void on_redirected(int64_t index);
-    void end_forwarding() { on_redirected(kForever); }
+    /// A producer that may lack retries has written to this partition.
+    void on_written(const base::TopicPartition&);
+    /// Forgets the written partitions that have moved. Returns true if these were the last ones:
+    /// the client's next produce would then be rejected, so closing costs it nothing.
+    bool on_leaders_moved(
+        const base::Function<bool(const base::TopicPartition&) const>& is_led_here);
 
-    /// Forwarding slows a fast producer down, so it is redirected after this many bytes.
-    static constexpr size_t kMaxForwardedBytes = 64 << 20;
+    /// Further written partitions are not tracked.
+    static constexpr size_t kMaxWritten = 1000;
     /// librdkafka's socket.timeout.ms, after which it abandons a frozen broker by itself.
     static constexpr base::InstantMs kWatchMs = 60'000;
 
@@ -65,17 +59,13 @@ class LeaderView {
         LostLeader leader;
         base::InstantMs until = 0;
     };
-    static constexpr int64_t kForever = std::numeric_limits<int64_t>::max();
 
     void expire(base::InstantMs now);
 
     std::map<base::BrokerId, base::InstantMs> named_;  // when last named
     std::vector<Watched> watched_;
     int64_t refreshed_at_ = -1;
-    int64_t redirected_at_ = -1;
-    int64_t last_move_at_ = -1;   // the newest move after which a batch was forwarded
-    size_t forwarded_bytes_ = 0;  // since then
-    bool has_forwardable_ = false;
+    std::set<base::TopicPartition> written_;
     bool pinned_ = false;
     bool stale_ = false;
 };

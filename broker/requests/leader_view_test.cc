@@ -72,30 +72,18 @@ TEST_F(LeaderViewTest, APinnedViewNeverBecomesStale) {
     EXPECT_FALSE(view.stale());
 }
 
-TEST_F(LeaderViewTest, ARedirectEndsTheForwardingForEarlierMovesOnly) {
-    EXPECT_TRUE(view.may_forward(7));
-    view.on_redirected(7);
-    EXPECT_FALSE(view.may_forward(7));
-    EXPECT_TRUE(view.may_forward(8));
-}
-
-TEST_F(LeaderViewTest, ForwardingEndsForGood) {
-    EXPECT_FALSE(view.forwards());
-    view.on_forwardable_batch();
-    EXPECT_TRUE(view.forwards());
-    view.end_forwarding();
-    view.on_redirected(7);
-    EXPECT_FALSE(view.forwards());
-    EXPECT_FALSE(view.may_forward(8));
-}
-
-TEST_F(LeaderViewTest, TheForwardedBytesAreBoundedForEachMove) {
-    view.on_forwarded(7, LeaderView::kMaxForwardedBytes);
-    EXPECT_TRUE(view.may_forward(7));
-    view.on_forwarded(7, 1);
-    EXPECT_FALSE(view.may_forward(7));
-    view.on_forwarded(8, 1);
-    EXPECT_TRUE(view.may_forward(8));
+TEST_F(LeaderViewTest, OnlyTheMoveOfTheLastWrittenPartitionCounts) {
+    std::set<base::TopicPartition> led{{kOther, 0}, {kOther, 1}, {kOther, 2}, {kOther, 3}};
+    const auto move = [&](base::PartitionIndex index) {
+        led.erase({kOther, index});
+        return view.on_leaders_moved([&](const auto& id) { return led.contains(id); });
+    };
+    view.on_written({kOther, 1});
+    view.on_written({kOther, 2});
+    EXPECT_FALSE(move(0));
+    EXPECT_FALSE(move(1)) << "the client still needs its connection for partition 2";
+    EXPECT_TRUE(move(2));
+    EXPECT_FALSE(move(3));
 }
 
 }  // namespace

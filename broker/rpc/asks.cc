@@ -141,7 +141,7 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
                 out.forwarded = fields.value() != 0;
                 break;
             case varint_tag(forwarded_for):
-                out.forwarded_for = static_cast<uint32_t>(fields.value());
+                out.from_previous_leader = true;
                 break;
             case bytes_tag(transactional_id):
                 if (!base::valid_utf8(fields.text()))
@@ -155,7 +155,7 @@ base::Result<ProduceAsk> read_produce(base::MutableView message) {
     if (!fields.ok()) return malformed_message();
     ASSIGN_OR_RETURN(out.topic, topic_of(name, id));
     if (out.partition && *out.partition == -1) out.partition.reset();
-    if (!out.forwarded) out.forwarded_for.reset();
+    if (!out.forwarded) out.from_previous_leader = false;
     if (out.timeout.count() < 0) return base::invalid("timeout_ms must not be negative");
     if (out.timeout.count() == 0) out.timeout = kDefaultTimeout;
     if (out.has_batch == has_records) return base::invalid("batch or records is required");
@@ -325,8 +325,6 @@ base::Bytes encode_head(const ProduceAsk& ask) {
                               : v1::ACKS_NONE);
     put_field(out, ProduceRequest::kTimeoutMsFieldNumber, ask.timeout.count());
     put_field(out, ProduceRequest::kForwardedFieldNumber, 1);
-    if (ask.forwarded_for)
-        put_field(out, ProduceRequest::kForwardedForFieldNumber, *ask.forwarded_for);
     if (!ask.transactional_id.empty())
         put_field(out, ProduceRequest::kTransactionalIdFieldNumber, ask.transactional_id);
     base::put_bytes_head(out, ProduceRequest::kBatchFieldNumber, ask.batch.size());

@@ -30,7 +30,7 @@ struct ProduceAsk {
     int16_t acks = -1;                              // as in Kafka
     std::chrono::milliseconds timeout{30'000};
     bool forwarded = false;
-    std::optional<uint32_t> forwarded_for;  // a ClientKey, if the previous leader forwards it
+    bool from_previous_leader = false;  // which runs 0.4.0, and forwards a Kafka client's batch
     /// A record batch as sent, in the message's memory; its bytes are not looked at yet.
     base::MutableView batch;
     bool has_batch = false;

@@ -270,7 +270,6 @@ TEST(Asks, WhatIsPassedOnIsReadAsItWasMeant) {
     put.timeout = std::chrono::milliseconds(9);
     put.batch = batch;
     put.transactional_id = "tx";
-    put.forwarded_for = 0xfffffffe;
     auto bytes = encode_head(put);
     bytes.insert(bytes.end(), batch.begin(), batch.end());
     const auto read = read_produce(bytes);
@@ -280,7 +279,7 @@ TEST(Asks, WhatIsPassedOnIsReadAsItWasMeant) {
     EXPECT_EQ(read->timeout.count(), 9);
     EXPECT_EQ(read->batch.size(), 2);
     EXPECT_TRUE(read->forwarded);
-    EXPECT_EQ(read->forwarded_for, 0xfffffffe);
+    EXPECT_FALSE(read->from_previous_leader);
     EXPECT_EQ(read->transactional_id, "tx");
 }
 

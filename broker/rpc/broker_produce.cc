@@ -14,27 +14,6 @@
 
 namespace broker::rpc {
 
-namespace {
-
-/// A call that fails ends with NETWORK_EXCEPTION.
-void call_produce(Forwarder& forwarder, io::Shard& from, base::BrokerId leader,
-                  const ProduceAsk& request, const base::Slice& batch,
-                  std::chrono::milliseconds timeout, base::Function<void(AppendOutcome)> done) {
-    forwarder.call(
-        from, leader, kProduceMethod, *to_grpc(encode_head(request), batch), timeout,
-        [done = std::move(done)](const base::Status& status,
-                                 const grpc::ByteBuffer& reply) mutable {
-            auto outcome = status.ok()
-                               ? read_produce_reply(base::as_bytes(transport::from_grpc(reply)))
-                               : base::Result<AppendOutcome>(status);
-            if (outcome.ok()) return done(*std::move(outcome));
-            done({.error = {kafka::ErrorCode::network_exception, base::message(outcome.status())},
-                  .not_appended = never_reached_log(status)});
-        });
-}
-
-}  // namespace
-
 void produce_as_broker(Services& services, Local& local, const metadata::Topic& topic,
                        const metadata::Partition& partition, base::Bytes batch,
                        std::chrono::milliseconds timeout,
@@ -54,24 +33,19 @@ void produce_as_broker(Services& services, Local& local, const metadata::Topic& 
     request.topic.id = topic.id;
     request.partition = partition.index;
     request.timeout = timeout;
-    request.batch = batch;  // only its size is read
-    call_produce(
-        services.forwarder, local.shard, partition.leader, request, base::Slice(std::move(batch)),
-        timeout,
-        [done = std::move(done)](const AppendOutcome& outcome) mutable { done(outcome.error); });
-}
-
-void send_forwarded_batch(Forwarder& forwarder, io::Shard& from, base::BrokerId leader,
-                          const ForwardedBatch& batch, ProduceForwarding::Done done) {
-    ProduceAsk request;
-    request.topic.id = batch.partition.topic;
-    request.partition = batch.partition.index;
-    request.acks = batch.acks;
-    request.timeout = batch.timeout;
-    request.forwarded_for = batch.client;
-    request.batch = batch.bytes;
-    call_produce(forwarder, from, leader, request, base::Slice(batch.owner, batch.bytes),
-                 batch.timeout + kProduceGrace, std::move(done));
+    request.batch = batch;
+    const base::Bytes head = encode_head(request);
+    services.forwarder.call(
+        local.shard, partition.leader, kProduceMethod,
+        *to_grpc(head, base::Slice(std::move(batch))), timeout,
+        [done = std::move(done)](const base::Status& status,
+                                 const grpc::ByteBuffer& reply) mutable {
+            const auto outcome =
+                status.ok() ? read_produce_reply(base::as_bytes(transport::from_grpc(reply)))
+                            : base::Result<AppendOutcome>(status);
+            if (outcome.ok()) return done(outcome->error);
+            done({kafka::ErrorCode::network_exception, base::message(outcome.status())});
+        });
 }
 
 }  // namespace broker::rpc

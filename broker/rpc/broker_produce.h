@@ -1,7 +1,6 @@
 #pragma once
 #include <chrono>
 
-#include "broker/requests/produce_forwarding.h"
 #include "broker/services.h"
 #include "common/base/bytes.h"
 #include "common/base/function.h"
@@ -16,9 +15,5 @@ namespace broker::rpc {
 void produce_as_broker(Services&, Local& local, const metadata::Topic&, const metadata::Partition&,
                        base::Bytes batch, std::chrono::milliseconds timeout,
                        base::Function<void(const kafka::Error&)> done);
-
-/// See ProduceForwarding::Send.
-void send_forwarded_batch(Forwarder&, io::Shard& from, base::BrokerId leader, const ForwardedBatch&,
-                          ProduceForwarding::Done);
 
 }  // namespace broker::rpc

@@ -30,6 +30,14 @@ namespace {
 
 // The leader's answer to an append is small.
 constexpr size_t kMostReplyBytes = 1 << 20;
+/// Added to the deadline of a forwarded call, so that the leader reports a timeout itself.
+constexpr milliseconds kProduceGrace{500};
+
+/// Whether a forwarded call that failed with this status has certainly appended nothing.
+bool never_reached_log(const base::Status& status) {
+    return transport::never_sent(status) || status.message() == not_taken ||
+           status.code() == absl::StatusCode::kResourceExhausted;
+}
 
 bool has_producer(base::View batch) {
     return batch.size() >= kafka::batch_header_size && kafka::BatchView(batch).has_producer();
@@ -133,6 +141,10 @@ void Produce::look_for_topic() {
     const RequestTime time(call_);
     const auto topic = find_topic(*host_.local.image, ask_.topic.ref());
     if (const auto why = why_refused(topic.get())) return fail(why->code, why->message);
+    // Later batches of its client may be in the log already. On this error, 0.4.0 sends the client
+    // here with NOT_LEADER_OR_FOLLOWER.
+    if (ask_.from_previous_leader)
+        return fail(ErrorCode::fenced_leader_epoch, "a previous leader may not forward batches");
     if (topic) return next_step([this, topic] { choose(*topic); });
     const bool may_create = host_.services.settings.auto_create_topics && !ask_.topic.by_id() &&
                             !ask_.forwarded && !created_ &&
@@ -262,8 +274,7 @@ void Produce::attempt() {
     const auto* row = host_.local.image->partition(at_);
     AppendOutcome elsewhere;
     if (row == nullptr) return fail(ErrorCode::unknown_topic_id, "the topic was deleted");
-    // What the previous leader forwards may arrive during the handover, which append() waits for.
-    if (row->leader == host_.services.settings.id || is_from_previous_leader()) return append();
+    if (row->leader == host_.services.settings.id) return append();
     elsewhere.error.code = ErrorCode::not_leader_or_follower;
     elsewhere.leader = row->leader;
     elsewhere.leader_epoch = row->leader_epoch;
@@ -278,7 +289,6 @@ void Produce::append() {
         .topic = ask_.topic.ref(), .partition = at_.index, .acks = ask_.acks, .timeout = left()};
     request.from_broker = from_broker();
     request.principal = call_->principal.get();
-    if (is_from_previous_leader()) request.sender = Sender{*ask_.forwarded_for, /*forwarded=*/true};
     request.guards_order = differs(*call_, config::Difference::order_at_new_leader);
     request.waits_for_topic = differs(*call_, config::Difference::wait_for_new_topic);
     if (!ask_.transactional_id.empty())
@@ -303,11 +313,6 @@ void Produce::forward(base::BrokerId leader) {
         [self = shared_from_this()](const base::Status& status, const grpc::ByteBuffer& reply) {
             self->forwarded(status, reply);
         });
-}
-
-bool never_reached_log(const base::Status& status) {
-    return transport::never_sent(status) || status.message() == not_taken ||
-           status.code() == absl::StatusCode::kResourceExhausted;
 }
 
 void Produce::forwarded(const base::Status& status, const grpc::ByteBuffer& reply) {

@@ -14,11 +14,6 @@
 namespace broker::rpc {
 
 inline constexpr char kProduceMethod[] = "/moldau.broker.v1.Broker/Produce";
-/// Added to the deadline of a forwarded call, so that the leader reports a timeout itself.
-inline constexpr std::chrono::milliseconds kProduceGrace{500};
-
-/// Whether a forwarded call that failed with this status has certainly appended nothing.
-bool never_reached_log(const base::Status&);
 
 /// A Produce. It is placed first, and goes to that partition then; run() is both, and waits
 /// for its turn in between.
@@ -49,7 +44,6 @@ class Produce final : public Operation, public std::enable_shared_from_this<Prod
     void look_for_topic();
     std::optional<kafka::Error> why_refused(const metadata::Topic*) const;
     bool from_broker() const;
-    bool is_from_previous_leader() const { return ask_.forwarded_for.has_value(); }
     void create_topic();
     template <class Step>
     void next_step(Step);

@@ -63,12 +63,13 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "forward-after-move",
      .id = Difference::forward_after_move,
      .clients = Clients::others,
-     .what = "For six minutes after a planned move, the previous leader [forwards](decisions/"
-             "0052-the-previous-leader-forwards-produces.md) the batches of producers that are not "
-             "idempotent, instead of returning NOT_LEADER_OR_FOLLOWER",
-     .why = "A producer without retries would fail its sends",
-     .test = "tests/cluster/replication/test_forwarding.py::"
-             "test_a_producer_without_retries_sees_no_error"},
+     .what = "When all partitions that a producer without idempotence writes on a connection have "
+             "moved, the previous leader closes that connection if it is idle. No batch is "
+             "forwarded",
+     .why = "A producer without retries [finds the new leader](decisions/"
+            "0052-produces-are-not-forwarded-after-a-move.md) before its next send fails",
+     .test = "tests/cluster/replication/test_planned_moves.py::"
+             "test_an_idle_connection_closes_once_all_its_partitions_have_moved"},
     {.name = "isolated-leader",
      .id = Difference::isolated_leader,
      .what = "A leader that reaches neither a controller nor all its in-sync followers returns "

@@ -114,6 +114,17 @@ def test_a_key_goes_where_kafkas_clients_put_it(running, connect, moldau_pb):
         assert all(values == [b"by kafka-python", b"by grpc"] for values in seen.values()), seen
 
 
+def test_a_batch_that_a_previous_leader_of_0_4_0_forwards_is_rejected(running, connect, moldau_pb):
+    """That release then sends its client here. The client's later batches may be in the log already."""
+    fenced_leader_epoch = 74
+    stub = connect(running)
+    assert stub.Produce(record(moldau_pb, "moved", b"direct"), timeout=TIMEOUT_SECONDS).error_code == 0
+    overtaken = moldau_pb.ProduceRequest(topic="moved", partition=0, batch=batch(b"overtaken"), forwarded=True,
+                                         forwarded_for=7)
+    assert stub.Produce(overtaken, timeout=TIMEOUT_SECONDS).error_code == fenced_leader_epoch
+    assert values_of(stub, moldau_pb, "moved") == [b"direct"]
+
+
 def test_metadata_says_where_the_leaders_take_calls(running, connect, moldau_pb):
     running("topic", "create", "led", "--partitions", 3)
     reply = connect(running).Metadata(moldau_pb.MetadataRequest(topics=["led", "missing"]), timeout=TIMEOUT_SECONDS)
