@@ -109,7 +109,8 @@ void Watchdog::watch() const {
         const auto since = detector.frozen_since(status, now);
         if (!since) continue;
         const std::chrono::milliseconds frozen_for(now - *since);
-        if (frozen_for < options_.timeout ||
+        // One more sample, so that a pause of just the timeout is ridden out despite jitter.
+        if (frozen_for < options_.timeout + kSampleInterval ||
             !has_received(sockets, options_.peer_port, frozen_for - kFrozenTogether))
             continue;
         detector.set_handled();

@@ -22,7 +22,7 @@ class Watchdog {
     static constexpr const char* kProcessName = "moldau-watchdog";
 
     struct Options {
-        /// How long this process must have been stopped.
+        /// The longest stop of this process that closes nothing.
         std::chrono::milliseconds timeout{0};
         /// Sockets stay open while nothing arrives at this port: no peer could take over.
         uint16_t peer_port = 0;

@@ -129,7 +129,8 @@ void warn_of_no_watchdog(const std::string& cause) {
 
 /// Null if this node has no controller listener, or the system does not support one.
 std::unique_ptr<io::Watchdog> start_watchdog(const broker::Settings& settings) {
-    constexpr int timeouts_per_session = 5;
+    // Closing loses the requests that wait in the sockets, so a short pause is ridden out.
+    constexpr int timeouts_per_session = 2;
     const auto port = io::port_of(settings.cluster.listen);
     if (!port || !settings.differences.applies(config::Difference::close_when_frozen))
         return nullptr;

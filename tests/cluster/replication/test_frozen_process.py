@@ -10,13 +10,14 @@ from tests.harness.children import watchdog_of
 from tests.harness.ports import refuses
 from tests.harness.waiting import wait_until
 from tests.support.batches import batch
-from tests.support.calls import end_offset, leaders, metadata, produce
+from tests.support.calls import end_offset, leaders, metadata, produce, produce_body
 from tests.support.cluster_state import ALL, leader, others, wait_until_healthy
+from tests.support.wire import request
 
 TOPIC = "events"
 NOT_LEADER = 6
-# Twice the watchdog's default timeout.
-FREEZE_SECONDS = 1.2
+# Longer than the watchdog's default timeout, which is half of the session.
+FREEZE_SECONDS = 2
 
 
 def start(cluster, *options):
@@ -32,7 +33,7 @@ def leaders_at(cluster, broker):
 
 @pytest.mark.parametrize("is_controller", [True, False])
 def test_a_frozen_leader_looks_dead_until_it_resumes(three, is_controller):
-    start(three, "--set=broker.session.timeout.ms=10000")
+    start(three, "--set=broker.session.timeout.ms=6000")
     active, _ = wait_until(lambda: leader(three), "there is an active controller")
     frozen = active if is_controller else others(active)[0]
     living = others(frozen)[0]
@@ -60,6 +61,20 @@ def test_a_frozen_leader_looks_dead_until_it_resumes(three, is_controller):
     assert "so its watchdog closed all connections" in three.log(frozen)
     with three.connect(leaders_at(three, living)[partition]) as connection:
         assert end_offset(connection, TOPIC, partition) == (0, 1)
+
+
+def test_requests_that_arrive_during_a_short_pause_are_served(three):
+    """The pause is a third of the session, as one second is by default."""
+    start(three, "--set=broker.session.timeout.ms=6000")
+    paused = leaders_at(three, 0)[0]
+    pid = three.broker(paused)["pid"]
+    with three.connect(paused) as connection:
+        assert produce(connection, TOPIC, batch(b"before")) == (0, 0)
+        os.kill(pid, signal.SIGSTOP)
+        connection.send(request(produce_body(TOPIC, batch(b"during"), acks=0)))
+        time.sleep(FREEZE_SECONDS)
+        os.kill(pid, signal.SIGCONT)
+        assert produce(connection, TOPIC, batch(b"after")) == (0, 2)
 
 
 def survives_a_freeze(cluster, broker):
