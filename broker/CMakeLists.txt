@@ -104,7 +104,7 @@ moldau_test(broker_test
     SOURCES
         backup/compaction_pauses_test.cc settings_test.cc
         access/jwks_endpoint_test.cc access/keys_test.cc access/passwords_test.cc access/refresh_schedule_test.cc
-        handlers/share_fetch_test.cc
+        handlers/fetch_test.cc handlers/share_fetch_test.cc
         handlers/delegation_tokens_test.cc handlers/quotas_test.cc handlers/rights_test.cc
         membership/call_outcome_test.cc membership/clean_stop_test.cc membership/controller_link_test.cc
         membership/initial_users_test.cc membership/older_controller_test.cc membership/session_test.cc

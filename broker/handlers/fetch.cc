@@ -4,10 +4,12 @@
 
 #include "broker/handlers/handlers.h"
 #include "broker/replicas/assignments.h"
+#include "broker/requests/cluster_view.h"
 #include "broker/requests/quotas.h"
 #include "broker/requests/read_replicas.h"
 #include "broker/requests/resolve.h"
 #include "broker/requests/rights.h"
+#include "common/base/contains.h"
 #include "common/io/shard.h"
 #include "common/io/turns.h"
 #include "replication/disk_read.h"
@@ -69,7 +71,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         uint64_t watch = 0;
         bool from_follower = false;          // this broker has a replica, but does not lead
         std::vector<base::BrokerId> nearer;  // replicas in the client's rack
-        base::BrokerId preferred{-1};        // of those, the one to ask instead
+        base::BrokerId preferred{-1};        // the replica to fetch from instead
         bool in_older_segment = false;       // see starts_in_older_segment(); or in the tier
     };
 
@@ -154,18 +156,28 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         return topic ? authorize(*call_, to_fetch, topic->name) : ErrorCode::none;
     }
 
-    /// KIP-392: whoever has a replica may serve a consumer what is committed.
+    /// KIP-392: any replica may serve committed records, but a consumer that is placed by its rack
+    /// reads only from in-sync ones. A broker without a session can't tell which those are.
     void look_for_followers(Item& item) {
         const auto* p =
             item.place.topic ? item.place.topic->partition(item.place.id.index) : nullptr;
         if (p == nullptr) return;
         const auto self = call_->services.settings.id;
         if (item.error == ErrorCode::not_leader_or_follower && has_replica(*p, self)) {
+            if (selects_by_rack() && !(in_session(*call_) && base::contains(p->isr, self)))
+                return send_back_to_leader(item);
             item.error = ErrorCode::none;
             item.from_follower = true;
-        } else if (item.error == ErrorCode::none && selects_by_rack()) {
+        } else if (item.error == ErrorCode::none && selects_by_rack() && in_session(*call_)) {
             item.nearer = replicas_in_rack(request_.rack_id, *call_->local.image, *p, self);
         }
+    }
+
+    /// Without an error, because librdkafka 2.0 stays with a follower after NOT_LEADER_OR_FOLLOWER.
+    static void send_back_to_leader(Item& item) {
+        if (item.place.leader == metadata::kNoBroker) return;
+        item.error = ErrorCode::none;
+        item.preferred = item.place.leader;
     }
 
     bool selects_by_rack() const {
@@ -202,7 +214,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
             if (i > first && i % kItemsPerCheck == 0 && io::is_turn_used_up())
                 return call_->local.shard.post(
                     [self = shared_from_this(), i] { self->read_from(i); });
-            if (items_[i].error == ErrorCode::none) read_one(i);
+            if (items_[i].error == ErrorCode::none && items_[i].preferred.value < 0) read_one(i);
         }
         done_one();
     }
@@ -503,12 +515,14 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         if (!committed()) out.aborted_transactions.reset();
         for (const auto& t : item.aborted)
             out.aborted_transactions->push_back({t.producer.value, t.first});
+        out.preferred_read_replica = item.preferred.value;
         if (!item.read) {
+            out.high_watermark = -1;
+            if (item.error == ErrorCode::none) return out;  // sent back to the leader
             spdlog::debug("[{}-{}] fetch of client {} at {} rejected: {}",
                           item.place.topic ? item.place.topic->name : item.want.target.name,
                           out.partition_index, call_->client_id, call_->client_host,
                           kafka::name(item.error));
-            out.high_watermark = -1;
             // Error 56 came with version 6; clients before it know 6 as "look again".
             if (item.error == ErrorCode::kafka_storage_error && call_->version <= 5)
                 out.error_code = ErrorCode::not_leader_or_follower;
@@ -522,7 +536,6 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         out.high_watermark = item.read->high_watermark;
         out.last_stable_offset = item.read->last_stable_offset;
         out.log_start_offset = item.read->log_start;
-        out.preferred_read_replica = item.preferred.value;
         if (item.read->diverging)
             out.diverging_epoch = {item.read->diverging->epoch, item.read->diverging->end};
         if (item.read->records.bytes > 0) {

@@ -76,6 +76,7 @@ class TestBroker {
         if (const auto opened = partitions_->find({orders, 0}); opened.ok()) (*opened)->abandon();
     }
 
+    Settings& settings() { return settings_; }
     Services& services() { return *services_; }
     Local& local() { return *locals_.front(); }
     io::FakeShards& shards() { return shards_; }

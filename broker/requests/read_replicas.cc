@@ -8,7 +8,7 @@ std::vector<base::BrokerId> replicas_in_rack(const std::string& rack, const meta
                                              const metadata::Partition& partition,
                                              base::BrokerId self) {
     std::vector<base::BrokerId> out;
-    for (const auto id : partition.replicas)
+    for (const auto id : partition.isr)
         if (image.active(id) && image.broker(id)->rack == rack) out.push_back(id);
     if (base::contains(out, self)) out.clear();
     return out;

@@ -70,6 +70,12 @@ constexpr DifferenceRow kDifferenceRows[] = {
             "0052-produces-are-not-forwarded-after-a-move.md) before its next send fails",
      .test = "tests/cluster/replication/test_planned_moves.py::"
              "test_an_idle_connection_closes_once_all_its_partitions_have_moved"},
+    {.name = "in-sync-reads",
+     .what = "A follower that is not in the ISR, or has lost its session, sends consumers with "
+             "`client.rack` back to the leader. A leader without a session keeps them",
+     .why = "The consumer would lag with that follower until its metadata expires",
+     .test = "broker/handlers/fetch_test.cc::AFollowerServesItsRackOnlyWhileItIsInSync",
+     .option = "`replica.selector.class`"},
     {.name = "isolated-leader",
      .id = Difference::isolated_leader,
      .what = "A leader that reaches neither a controller nor all its in-sync followers returns "
