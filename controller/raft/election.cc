@@ -27,7 +27,10 @@ void Raft::campaign(bool pre, bool forced) {
         pending_.drop_promises();
         starting_ = false;  // a real election waits for disks
     }
-    role_ = Candidate{pre, forced, {}};
+    std::optional<Votes> votes;
+    if (!pre) votes.emplace();
+    else if (auto* before = std::get_if<Candidate>(&role_)) votes = std::move(before->votes);
+    role_ = Candidate{pre, forced, std::move(votes)};
     restart_election_timer();
     const VoteRequest request{log_.last_position(), pre, forced};
     for (const auto& [member, address] : configuration().voters) {
@@ -59,16 +62,19 @@ void Raft::gone(const Member& leader) {
 
 void Raft::count_votes() {
     auto& candidate = std::get<Candidate>(role_);
-    const auto voted = [&](const Member& m, bool way) {
-        if (m == options_.self) return way && (candidate.pre || pending_.durable_state() == state_);
-        const auto vote = candidate.votes.find(m);
-        return vote != candidate.votes.end() && vote->second == way;
+    const bool own_vote = pending_.durable_state() == state_;
+    const auto decided = [&](const Votes& votes, bool way, bool own) {
+        const auto voted = [&](const Member& m) {
+            if (m == options_.self) return own;
+            const auto vote = votes.find(m);
+            return vote != votes.end() && vote->second == way;
+        };
+        return majority_of(configuration(), voted);
     };
-    if (majority_of(configuration(), [&](const Member& m) { return voted(m, true); })) {
-        if (candidate.pre) return campaign(false, candidate.forced);
-        return become_leader();
-    }
-    if (majority_of(configuration(), [&](const Member& m) { return voted(m, false); }))
+    if (candidate.votes && decided(*candidate.votes, true, own_vote)) return become_leader();
+    if (candidate.pre && decided(candidate.pre_votes, true, true))
+        return campaign(false, candidate.forced);
+    if (decided(candidate.pre ? candidate.pre_votes : *candidate.votes, false, false))
         become_follower(state_.term, std::nullopt);
 }
 
@@ -103,6 +109,7 @@ void Raft::on(const Message& m, const VoteRequest& request) {
     const bool free = !state_.vote || *state_.vote == m.from;
     if (!fresh || !free) return send(m.from, VoteReply{false, false});
     state_.vote = m.from;
+    if (std::holds_alternative<Candidate>(role_)) role_ = Follower{};  // ends its own pre-vote
     if (std::exchange(starting_, false)) restart_election_timer();
     elapsed_ = 0;
     promise(m.from, VoteReply{true, false});
@@ -110,10 +117,10 @@ void Raft::on(const Message& m, const VoteRequest& request) {
 
 void Raft::on(const Message& m, const VoteReply& reply) {
     auto* candidate = std::get_if<Candidate>(&role_);
-    if (!candidate || candidate->pre != reply.pre) return;
+    if (!candidate || (reply.pre ? !candidate->pre : !candidate->votes)) return;
     const bool asked = reply.pre && reply.granted ? m.term == state_.term + 1 : true;
     if (!asked) return;
-    candidate->votes[m.from] = reply.granted;
+    (reply.pre ? candidate->pre_votes : *candidate->votes)[m.from] = reply.granted;
     count_votes();
 }
 

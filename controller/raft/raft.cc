@@ -34,6 +34,8 @@ void Raft::tick() {
     ++now_;
     ++elapsed_;
     if (auto* leader = std::get_if<Leader>(&role_)) return tick_leader(*leader);
+    // An election lasts as long as its writes, so the timer starts only after them.
+    if (is_writing_vote() && !leader()) elapsed_ = 0;
     if (elapsed_ < timeout_) return;
     if (may_campaign()) return campaign(true, false);
     // Whoever may not campaign forgets a leader that is silent as well: it may have been removed,
@@ -62,6 +64,8 @@ bool Raft::admits(const Message& m) {
         if (auto* follower = std::get_if<Follower>(&role_)) follower->early = m;
         return false;
     }
+    // The election that this member is still writing down gets to finish before the next one.
+    if (request && request->pre && is_writing_vote()) return false;
     // A pre-vote's term is one that nobody has begun.
     const bool supposed = (request && request->pre) || (reply && reply->pre && reply->granted);
     if (m.term > state_.term && !supposed) {

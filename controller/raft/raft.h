@@ -164,10 +164,14 @@ class Raft {
         /// to be gone: as if the request had come late.
         std::optional<Message> early = std::nullopt;
     };
+    using Votes = std::map<Member, bool>;
     struct Candidate {
         bool pre = true;
         bool forced = false;
-        std::map<Member, bool> votes;  // of the others; its own counts once it is durable
+        /// The votes of the others in this term, if it has asked for them. They still count during
+        /// the next pre-vote, because a voter with a slow disk replies late.
+        std::optional<Votes> votes;
+        Votes pre_votes = {};
     };
     struct Transfer {
         Member to;
@@ -201,6 +205,8 @@ class Raft {
     void promise(const Member& to, Body);
     bool self_votes() const { return configuration().has_voter(options_.self); }
     bool stalled() const;
+    /// Whether its term or its vote is not durable yet.
+    bool is_writing_vote() const { return !(pending_.durable_state() == state_); }
 
     // election.cc
     void restart_election_timer();
