@@ -277,6 +277,7 @@ void ClusterMember::update_roster() {
                 }
     }
     roster.open = !configuration.has(service_->self()) || !service_->standing().leader;
+    roster.leader = service_->standing().leader;
     roster.levels = service_->image()->features();
     std::map<base::BrokerId, std::string> addresses;
     for (const auto& [member, address] : roster.members) addresses[{member.id}] = address;

@@ -30,7 +30,10 @@ grpc::Service& Peers::service() { return inbound_->service(); }
 void Peers::update_links() {
     if (closed_) return;
     auto wanted = roster_.members;
-    for (const auto& hello : inbound_->senders()) wanted.emplace(hello.link.from, hello.address);
+    for (const auto& hello : inbound_->senders()) {
+        wanted.emplace(hello.link.from, hello.address);
+        if (roster_.leader == hello.link.from) wanted[hello.link.from] = hello.address;
+    }
     std::erase_if(wanted, [this](const auto& row) { return row.first.id == options_.self.id; });
     std::erase_if(links_, [&wanted](const auto& row) { return !wanted.contains(row.first); });
     for (const auto& [member, address] : wanted) {

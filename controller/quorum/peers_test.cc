@@ -210,6 +210,19 @@ TEST(Peers, AnOpenRosterAnswersStrangers) {
     leader.wait_trouble(Trouble::rejected);
 }
 
+TEST(Peers, TheLeaderIsReachedAlthoughTheRosterHasItsOldDiskOrAddress) {
+    for (const uint64_t known_incarnation : {1, 2}) {
+        const auto port = TestNode(member(0)).port();
+        TestNode leader(member(0, 2), port), returned(member(1));
+        returned.set_roster(
+            {.members = {{member(0, known_incarnation), "127.0.0.1:1"}}, .leader = leader.self()});
+        leader.know({&returned});
+        returned.wait_connected(leader.self());
+        returned.send(leader.self(), 4);
+        EXPECT_EQ(leader.wait_messages(1).front().from, returned.self());
+    }
+}
+
 TEST(Peers, ASlowReaderDoesNotGrowMemory) {
     const PeerOptions options{.most_message_bytes = 1 << 20, .most_queued_bytes = 4 << 20};
     TestNode a(member(0), 0, options), b(member(1), 0, options);

@@ -10,7 +10,7 @@ namespace {
 std::string name(int32_t id) { return "controller " + std::to_string(id); }
 
 base::Status admits_sender(const Roster& roster, const raft::Member& from) {
-    if (roster.open || roster.members.contains(from)) return base::ok();
+    if (roster.open || roster.members.contains(from) || roster.leader == from) return base::ok();
     const auto known =
         std::ranges::find(roster.members, from.id, [](const auto& row) { return row.first.id; });
     if (known == roster.members.end())

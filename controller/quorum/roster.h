@@ -19,6 +19,9 @@ struct Roster {
     /// Who does not support them may not speak: what it decides, votes for or acknowledges rests on
     /// records that it does not understand.
     metadata::Levels levels = {};
+    /// The leader may always speak, and is reached at the address in its hello. It may have joined
+    /// or moved in entries that it has yet to send here.
+    std::optional<raft::Member> leader = std::nullopt;
 };
 
 /// Whether a stream that begins with `hello` is let in by the node `self` of `cluster`; the
