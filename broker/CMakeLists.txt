@@ -69,7 +69,7 @@ moldau_library(broker
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
         membership/freeze_recovery.cc membership/node_reporter.cc
         membership/link_faults.cc membership/node_security.cc membership/registration.cc membership/session.cc
-        membership/slow_disk.cc membership/stalls.cc
+        membership/link_symptoms.cc membership/slow_disk.cc membership/stalls.cc
         membership/peer_query.cc membership/recovery_guard.cc membership/recovery_plan.cc membership/stopped_node.cc
         metrics/doc.cc metrics/of_certificates.cc metrics/of_clients.cc metrics/of_controllers.cc metrics/of_groups.cc
         metrics/of_logs.cc metrics/of_partitions.cc metrics/of_process.cc metrics/of_security.cc
@@ -106,6 +106,7 @@ moldau_test(broker_test
         access/jwks_endpoint_test.cc access/keys_test.cc access/passwords_test.cc access/refresh_schedule_test.cc
         handlers/fetch_test.cc handlers/share_fetch_test.cc
         handlers/delegation_tokens_test.cc handlers/quotas_test.cc handlers/rights_test.cc
+        membership/link_symptoms_test.cc
         membership/call_outcome_test.cc membership/clean_stop_test.cc membership/controller_link_test.cc
         membership/initial_users_test.cc membership/older_controller_test.cc membership/session_test.cc
         membership/slow_disk_test.cc membership/stalls_test.cc

@@ -52,6 +52,7 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     enum class Speed : uint8_t {
         normal,
         slow,     // its replicas leave the ISRs where enough others remain
+        demoted,  // the same, because the controller has demoted the whole broker
         stalled,  // as if fenced, until it recovers
     };
     void set_speed(Speed speed) { speed_.store(speed, std::memory_order_relaxed); }

@@ -7,6 +7,7 @@
 
 #include "common/base/check.h"
 #include "common/io/trusted_clock.h"
+#include "replication/peer_activity.h"
 #include "spdlog/spdlog.h"
 
 namespace replication {
@@ -34,6 +35,7 @@ Partition::Partition(std::unique_ptr<storage::Log> log, io::Shards& shards, io::
       options_(options),
       exchange_(exchange),
       proposals_(proposals),
+      peer_activity_(identity.peer_activity),
       dir_(std::move(dir)),
       session_(identity.session_end),
       replica_(identity.self, replica_options(options), view_, log_->stored_high_watermark()),
@@ -49,11 +51,9 @@ Partition::Partition(std::unique_ptr<storage::Log> log, io::Shards& shards, io::
 Partition::~Partition() = default;
 
 replica::Options Partition::replica_options(const Options& options) {
-    // The metadata that fences a dead follower has a second to arrive.
     return {.durable = !options.write_caching,
             .lag_max_ms = options.lag_max_ms,
-            .slow_ms = options.slow_ms,
-            .isolated_ms = options.session_ms + 1000};
+            .slow_ms = options.slow_ms};
 }
 
 void Partition::assign(const replica::Assignment& to) {
@@ -115,7 +115,7 @@ void Partition::turn_away_if_deposed() {
     if (!demoted && !cut_off()) return;
     Ready ready;
     delayed_.fail_all(ErrorCode::not_leader_or_follower,
-                      demoted ? "this leader has resigned because its disk is slow"
+                      demoted ? "this leader has resigned because it is slow"
                               : "this broker has lost its session with the controller",
                       ready);
     ready.run();
@@ -154,6 +154,7 @@ void Partition::receive(const replica::Offer& offer, base::View batches) {
             return;
         }
         syncer_.add_unsynced(batches.size());
+        if (peer_activity_) peer_activity_->bytes_from[replica_.row().leader] += batches.size();
         if (retries_.set_appends_fail(false))
             spdlog::info("{} appending replicated records again", label());
     }
@@ -195,6 +196,9 @@ void Partition::tick() {
         checkpoint(io::trusted_clock());
     }
     carry_out(replica_.tick(shard_.now()));
+    if (peer_activity_)
+        for (const BrokerId follower : replica_.trailing_followers(shard_.now()))
+            peer_activity_->trailing_at[follower] = shard_.now();
     turn_away_if_deposed();
     delayed_.set_served(served());
     tell_compacted();
@@ -239,7 +243,9 @@ void Partition::look_if_fit() {
     if (dir_) {
         carry_out(replica_.set_fit(dir_->usable(), shard_.now()));
         // With write.caching no acknowledgement waits for the disk.
-        const bool slow = dir_->speed() != LogDir::Speed::normal && !options_.write_caching;
+        const auto speed = dir_->speed();
+        const bool slow = speed == LogDir::Speed::demoted ||
+                          (speed != LogDir::Speed::normal && !options_.write_caching);
         carry_out(replica_.set_slow(slow, shard_.now()));
     }
     carry_out(replica_.set_damaged(log_->repair().last_damaged().has_value(), shard_.now()));

@@ -301,6 +301,7 @@ class Partition {
     Options options_;
     Exchange& exchange_;
     Proposals& proposals_;
+    PeerActivity* const peer_activity_;
     std::shared_ptr<LogDir> dir_;
     // Side by side, as a tick at rest reads only these.
     uint8_t ticks_at_rest_ = 0;  // so many more have nothing to do, unless something happens

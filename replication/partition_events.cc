@@ -28,7 +28,7 @@ std::string describe_cause(BrokerId id, replica::Cause why, base::InstantMs behi
         case Cause::corrupt_log:
             return fmt::format("follower {} has a corrupt segment", id.value);
         case Cause::slow_disk:
-            return fmt::format("follower {} has a slow disk", id.value);
+            return fmt::format("follower {} has a slow disk or is demoted", id.value);
         case Cause::slow:
             return fmt::format("follower {} is much slower than the other replicas", id.value);
         case Cause::restarted:
@@ -127,12 +127,9 @@ void PartitionEvents::log_reply(BrokerId follower, const replica::AttachReply& r
 }
 
 void PartitionEvents::log_proposal(const replica::Proposal& proposal) const {
+    if (!spdlog::should_log(spdlog::level::debug)) return;
     const auto isr = isr_members(proposal);
     const bool resigns = std::ranges::find(isr, replica_.row().leader) == isr.end();
-    if (resigns && replica_.isolated())
-        spdlog::warn("{} resigning: cut off from the followers, which reach the controller",
-                     label());
-    if (!spdlog::should_log(spdlog::level::debug)) return;
     spdlog::debug("{} asking the controller {} ISR {}, high watermark {}, log end {}", label(),
                   resigns ? "for another leader of" : "for", base::broker_list(isr),
                   replica_.high_watermark(), log_.end());

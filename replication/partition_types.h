@@ -11,6 +11,8 @@
 /// The arguments and results of Partition's methods.
 namespace replication {
 
+struct PeerActivity;
+
 class LogDir;
 
 enum class Acks : int16_t { all = -1, none = 0, leader = 1 };
@@ -24,8 +26,6 @@ struct PartitionOptions {
     base::InstantMs lag_max_ms = 30'000;
     /// replica.slow.threshold.ms
     base::InstantMs slow_ms = 500;
-    /// broker.session.timeout.ms
-    base::InstantMs session_ms = 3000;
     /// The log's retention is local.retention.*, so it applies only to what is in the bucket.
     bool has_local_retention = false;
 };
@@ -36,6 +36,7 @@ struct PartitionIdentity {
     replica::Replica::Self self;
     /// See Partitions::set_session_end. It outlives the partition. Null: the session has no end.
     const std::atomic<base::InstantMs>* session_end = nullptr;
+    PeerActivity* peer_activity = nullptr;  // of its shard; null: nobody collects it
 };
 
 struct PartitionReadFrom {

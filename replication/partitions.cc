@@ -213,7 +213,8 @@ void Partitions::install(const TopicPartition& id, Opened opened, const Partitio
         here.entries.insert_or_assign(id, std::move(entry));
         return assign(id, to);
     }
-    const Partition::Identity identity{id, {self_, here.broker_epoch}, &session_end_};
+    const Partition::Identity identity{
+        id, {self_, here.broker_epoch}, &session_end_, &here.peer_activity};
     entry.partition = std::make_unique<Partition>(*std::move(opened.log), shards_, home(id),
                                                   identity, options, *here.peers.exchange,
                                                   *here.peers.proposals, shared_[opened.log_dir]);
@@ -324,6 +325,12 @@ void Partitions::assign_after_handover(const TopicPartition& id, const replica::
 void Partitions::set_config(const TopicPartition& id, const Settings& settings) {
     if (const auto found = find(id); found.ok())
         (*found)->set_config(settings.log, settings.options);
+}
+
+PeerActivity Partitions::take_peer_activity(const io::Shard& shard) {
+    CHECK(shard.here());
+    PeerActivity& activity = locals_[shard.index()]->peer_activity;
+    return {std::exchange(activity.bytes_from, {}), activity.trailing_at};
 }
 
 std::vector<Partitions::Usage> Partitions::usage(const io::Shard& shard) const {

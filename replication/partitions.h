@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
 #include "common/base/function.h"
 #include "common/base/ids.h"
@@ -22,6 +22,7 @@
 #include "replication/donors.h"
 #include "replication/move_options.h"
 #include "replication/partition.h"
+#include "replication/peer_activity.h"
 #include "replication/scrub_options.h"
 #include "replication/set_aside/options.h"
 #include "storage/shared_sync.h"
@@ -161,6 +162,8 @@ class Partitions {
     void assign_after_handover(const base::TopicPartition&, const replica::Assignment&,
                                base::InstantMs deadline, base::Function<void()> done);
     void set_config(const base::TopicPartition&, const Settings&);
+    /// Returns the activity of this shard, and restarts its count of bytes.
+    PeerActivity take_peer_activity(const io::Shard&);
     /// What lives on this shard.
     std::vector<Usage> usage(const io::Shard&) const;
     /// Calls `visit` for each of them, with null for one that is offline.
@@ -229,8 +232,16 @@ class Partitions {
         BeforeJournal before_journal;
         std::vector<std::string> journaled;
     };
+    /// Unlike absl::Hash it has no random seed, so a simulation visits partitions in the same order
+    /// each time.
+    struct FixedHash {
+        size_t operator()(const base::TopicPartition& id) const noexcept {
+            return id.topic.lo + static_cast<uint64_t>(id.index);
+        }
+    };
     struct Local {
-        absl::flat_hash_map<base::TopicPartition, Entry> entries;
+        std::unordered_map<base::TopicPartition, Entry, FixedHash> entries;
+        PeerActivity peer_activity;
         Peers peers;
         std::unique_ptr<Scrub> scrub;
         int64_t broker_epoch = -1;

@@ -109,7 +109,7 @@ FOLDERS = [folder for folders in (*LAYERS, OUTSIDE) for folder in folders]
 # Code that knows no clock, disk, network, thread or randomness of its own: events and time come
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
 PURE = [
-    r"common/base/(backoff|fair_queue|pace|probation|protobuf|regex|regex_syntax|throttle|tier|time_limit)",
+    r"common/base/(backoff|fair_queue|lateness|pace|probation|protobuf|regex|regex_syntax|throttle|tier|time_limit)",
     r"controller/(balancer|decisions)/\w+",
     r"controller/service/(access_events|authorization|denial|events|link_events|refusals)",
     r"controller/raft/\w+",
@@ -123,7 +123,8 @@ PURE = [
     r"replication/unknown_producers",
     r"broker/audit/(queue|\w*changes|results)",
     r"broker/backup/compaction_pauses",
-    r"broker/(access/refresh_schedule|membership/slow_disk|network/graceful_close|requests/leader_view)",
+    r"broker/(access/refresh_schedule|network/graceful_close|requests/leader_view)",
+    r"broker/membership/(link_symptoms|slow_disk|stalls)",
     r"services/groups/(any_group|classic/\w+|commits|effects|groups|offsets|parked_offsets|pending_offsets)",
     r"services/groups/(classic_requests|cluster|consumer/\w+|consumer_records|consumer_requests|journal)",
     r"services/groups/(assignment/\w+|share/\w+|share_\w+)",

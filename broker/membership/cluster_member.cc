@@ -67,6 +67,7 @@ base::Status ClusterMember::open(storage::Store& store, const std::string& clust
     options.static_configs = settings_.static_configs;
     for (const auto& voter : settings_.cluster.voters) options.founders.insert(voter.id.value);
     options.session_ms = settings_.cluster.session.count();
+    options.slow_ms = settings_.cluster.slow_threshold.count();
     options.send = [this](raft::Message m) {
         if (peers_) peers_->send(std::move(m));
     };

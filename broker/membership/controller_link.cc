@@ -41,7 +41,7 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
         // A failed controller service no longer learns of new leaders.
         if (const auto& failure = link_.service_.failure(); failure.code != ErrorCode::none)
             return fail(failure);
-        if (link_.service_.standing().active) return send_local(round);
+        if (link_.service_.standing().active) return send_local(round, milliseconds(remaining));
         if (target_ && link_.client_ != nullptr && *target_ != link_.service_.self()) {
             const auto& voters = link_.service_.configuration().voters;
             if (const auto leader = voters.find(*target_); leader != voters.end()) {
@@ -70,7 +70,12 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
         retry_timer_ = link_.home_.after(kControllerRetryBackoff,
                                          [self = shared_from_this()] { self->send(); });
     }
-    void send_local(uint64_t round) {
+    void send_local(uint64_t round, milliseconds timeout) {
+        // The next heartbeat must not wait for a slow commit: the controller would fence its own
+        // broker.
+        if (request_->api().key == kafka::ApiKey::broker_heartbeat)
+            retry_timer_ = link_.home_.after(
+                timeout, [self = shared_from_this()] { self->fail(timed_out()); });
         link_.service_.submit(
             request_, link_.home_,
             [self = shared_from_this(), round](const Error& error, int64_t index) {
@@ -147,7 +152,7 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
 };
 
 ControllerLink::ControllerLink(io::Shard& home, controller::Service& service,
-                               controller::rpc::Client* client, std::string cluster_id,
+                               controller::rpc::CallSender* client, std::string cluster_id,
                                base::BrokerId self)
     : home_(home),
       service_(service),

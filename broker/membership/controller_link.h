@@ -26,7 +26,7 @@ namespace broker {
 class ControllerLink {
   public:
     /// `client`: null in a cluster of one.
-    ControllerLink(io::Shard& home, controller::Service&, controller::rpc::Client* client,
+    ControllerLink(io::Shard& home, controller::Service&, controller::rpc::CallSender* client,
                    std::string cluster_id, base::BrokerId self);
     ~ControllerLink();
 
@@ -71,7 +71,7 @@ class ControllerLink {
 
     io::Shard& home_;
     controller::Service& service_;
-    controller::rpc::Client* const client_;
+    controller::rpc::CallSender* const client_;
     const std::string cluster_id_;
     const base::BrokerId self_;
     std::atomic<int32_t> controller_id_ = -1;

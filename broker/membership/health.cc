@@ -25,11 +25,8 @@ Stalls make_stalls(const Settings& settings) {
                    .longest_gap_ms = max_check_gap_ms(settings)});
 }
 
-/// How far a stall has come, or that it is over but not yet trusted to be.
-std::string stall_text(const char* what, std::optional<InstantMs> since, const Stalls& stalls,
-                       InstantMs now) {
-    if (!since || !stalls.ongoing()) return "recovering";
-    return fmt::format("{} has taken {} ms", what, now - *since);
+std::string stall_text(const char* what, InstantMs since, InstantMs now) {
+    return fmt::format("{} has taken {} ms", what, now - since);
 }
 
 Degradation stalled_disk(const std::string& path, const std::string& detail) {
@@ -50,19 +47,16 @@ Degradation slow_disk(const std::string& path, const SlowDisk& pace,
             .message = fmt::format("slow disk under {}, {}", path, detail)};
 }
 
-void set_speed(replication::LogDir& dir, Speed speed, base::BrokerId self,
-               const std::vector<Degradation>& degradations) {
-    const Speed before = dir.speed();
-    dir.set_speed(speed);
-    if (speed == Speed::normal && before != speed)
-        spdlog::info("[broker {}] disk under {} has recovered", self.value, dir.path());
-    else if (speed == Speed::slow && before == Speed::normal)
-        spdlog::warn("[broker {}] {}: its replicas leave the ISRs where enough others remain",
-                     self.value, degradations.back().message);
-    else if (speed == Speed::stalled && before != speed)
-        spdlog::error("[broker {}] {}: its replicas neither lead nor follow until it recovers",
-                      self.value, degradations.back().message);
+Degradation demoted(const std::string& cause) {
+    const char* message = cause == Degradation::slow_network
+                              ? "slow network, its followers could not keep up"
+                          : cause == Degradation::unresponsive
+                              ? "unresponsive, it has repeatedly paused or lost its link"
+                              : "demoted by the controller";
+    return {.cause = cause, .directory = {}, .message = message};
 }
+
+int32_t to_wire(InstantMs ms) { return static_cast<int32_t>(std::min<int64_t>(ms, INT32_MAX)); }
 
 }  // namespace
 
@@ -70,19 +64,20 @@ Health::Health(const Settings& settings, io::Shards& shards, replication::Partit
                const controller::Service& service)
     : settings_(settings),
       shards_(shards),
+      partitions_(partitions),
       service_(service),
       metadata_log_(make_stalls(settings)),
       loops_(make_stalls(settings)) {
     const SlowDisk pace({settings.cluster.slow_threshold.count(), max_check_gap_ms(settings)});
     for (size_t i = 0; i < partitions.log_dirs().size(); ++i)
         disks_.push_back({partitions.log_dir(i), pace, make_stalls(settings)});
-    for (size_t i = 0; i <= shards_.count(); ++i)
-        probes_.push_back(std::make_shared<std::atomic<InstantMs>>(0));
+    for (size_t i = 0; i <= shards_.count(); ++i) probes_.push_back(std::make_shared<Probe>());
 }
 
 Health::Verdict Health::check(std::optional<InstantMs> peer_sync_ms) {
     const auto now = io::monotonic_clock();
     degradations_.clear();
+    wait_ms_ = 0;
     // A shard that hangs also delays the sync that it has started, so it is named first.
     const auto blocked_since = oldest_probe(now);
     std::vector<std::string> problems{check_loops(blocked_since, now)};
@@ -94,31 +89,69 @@ Health::Verdict Health::check(std::optional<InstantMs> peer_sync_ms) {
     }
     problems.push_back(check_metadata_log(now));
     std::erase(problems, "");
-    if (std::ranges::all_of(disks_, [](const Disk& disk) { return disk.dir.fenced(); }))
-        problems = {"all log directories have failed"};
+    const bool has_failed =
+        std::ranges::all_of(disks_, [](const Disk& disk) { return disk.dir.fenced(); });
+    if (has_failed) problems = {"all log directories have failed"};
     else if (std::ranges::none_of(disks_, [](const Disk& disk) { return disk.dir.usable(); }))
         problems.emplace_back("no log directory is usable");
     log_fitness(absl::StrJoin(problems, "; "));
     responsive_ =
         !blocked_since || (responsive_ && !should_turn_clients_away(now - *blocked_since));
     if (on_responsive_) on_responsive_(responsive_);
+    if (!demotion_.empty()) degradations_.push_back(demoted(demotion_));
     out.fit = fit_;
+    out.symptoms = {.interval_ms = to_wire(settings_.cluster.heartbeat.count()),
+                    .wait_ms = to_wire(wait_ms_),
+                    .stalled = !fit_ && !has_failed};
+    links_.describe(out.symptoms, now);
     return out;
+}
+
+void Health::set_demotion(const std::string& cause) {
+    if (std::exchange(demotion_, cause) == cause) return;
+    if (cause.empty()) spdlog::info("[broker {}] no longer demoted", settings_.id.value);
+    else
+        spdlog::warn(
+            "[broker {}] demoted: {}. Its replicas leave the ISRs where enough others remain",
+            settings_.id.value, demoted(cause).message);
+    for (const Disk& disk : disks_) set_speed(disk);
+}
+
+void Health::note_wait(std::optional<InstantMs> since, InstantMs now) {
+    wait_ms_ = std::max(wait_ms_, now - since.value_or(now));
 }
 
 std::string Health::check_disk(Disk& disk, std::optional<InstantMs> peer_ms, InstantMs now) {
     const auto oldest = disk.dir.oldest_sync();
-    disk.pace.check({disk.dir.take_longest_sync_ms(), oldest}, peer_ms, now);
+    const auto longest_ms = disk.dir.take_longest_sync_ms();
+    wait_ms_ = std::max(wait_ms_, longest_ms.value_or(0));
+    note_wait(oldest, now);
+    const bool was_slow = disk.pace.slow();
+    disk.pace.check({longest_ms, oldest}, peer_ms, now);
     const bool stalled = disk.stalls.look(oldest, now);
     if (stalled)
-        degradations_.push_back(
-            stalled_disk(disk.dir.path(), stall_text("a sync", oldest, disk.stalls, now)));
+        degradations_.push_back(stalled_disk(disk.dir.path(), stall_text("a sync", *oldest, now)));
     else if (disk.pace.slow())
         degradations_.push_back(slow_disk(disk.dir.path(), disk.pace, peer_ms));
-    const bool isolated = stalled && can_isolate(disk);
-    const Speed speed = isolated ? Speed::stalled : disk.pace.slow() ? Speed::slow : Speed::normal;
-    set_speed(disk.dir, speed, settings_.id, degradations_);
-    return stalled && !isolated ? degradations_.back().message : "";
+    const bool was_isolated = std::exchange(disk.is_isolated, stalled && can_isolate(disk));
+    set_speed(disk);
+    const int32_t self = settings_.id.value;
+    if (disk.is_isolated && !was_isolated)
+        spdlog::error("[broker {}] {}: its replicas neither lead nor follow until it recovers",
+                      self, degradations_.back().message);
+    else if (disk.pace.slow() && !was_slow)
+        spdlog::warn("[broker {}] {}: its replicas leave the ISRs where enough others remain", self,
+                     degradations_.back().message);
+    else if ((was_slow || was_isolated) && !disk.pace.slow() && !disk.is_isolated)
+        spdlog::info("[broker {}] disk under {} has recovered", self, disk.dir.path());
+    return stalled && !disk.is_isolated ? degradations_.back().message : "";
+}
+
+void Health::set_speed(const Disk& disk) const {
+    disk.dir.set_speed(disk.is_isolated     ? Speed::stalled
+                       : !demotion_.empty() ? Speed::demoted
+                       : disk.pace.slow()   ? Speed::slow
+                                            : Speed::normal);
 }
 
 /// Its replicas leave their ISRs however few remain, so the other brokers must be known to be well.
@@ -132,9 +165,9 @@ bool Health::can_isolate(const Disk& disk) const {
 /// Without its metadata log a broker learns of no election and no change of an ISR.
 std::string Health::check_metadata_log(InstantMs now) {
     const auto since = service_.lagging_write();
+    note_wait(since, now);
     if (!metadata_log_.look(since, now)) return "";
-    auto stall = stalled_disk(settings_.metadata_dir,
-                              stall_text("a metadata write", since, metadata_log_, now));
+    auto stall = stalled_disk(settings_.metadata_dir, stall_text("a metadata write", *since, now));
     std::string message = stall.message;
     const bool is_listed = std::ranges::any_of(degradations_, [&](const Degradation& other) {
         return other.cause == stall.cause && other.directory == stall.directory;
@@ -155,11 +188,12 @@ bool Health::should_turn_clients_away(InstantMs blocked_ms) const {
 }
 
 std::string Health::check_loops(std::optional<InstantMs> since, InstantMs now) {
+    note_wait(since, now);
     if (!loops_.look(since, now)) return "";
     degradations_.push_back(
         {.cause = Degradation::stalled_event_loop,
          .directory = {},
-         .message = "event loop stalled, " + stall_text("a task", since, loops_, now)});
+         .message = "event loop stalled, " + stall_text("a task", *since, now)});
     return degradations_.back().message;
 }
 
@@ -170,24 +204,28 @@ std::optional<InstantMs> Health::oldest_probe(InstantMs now) {
         disks_, [](const Disk& disk) { return disk.dir.speed() == Speed::stalled; });
     std::optional<InstantMs> oldest;
     for (size_t i = 0; i < shards_.count() + (probes_pool ? 1 : 0); ++i) {
-        const Probe& probe = probes_[i];
-        if (const auto since = probe->load()) {
+        const auto& probe = probes_[i];
+        if (const auto since = probe->since.load()) {
             oldest = std::min(oldest.value_or(since), since);
             continue;
         }
-        *probe = std::max<InstantMs>(now, 1);
-        auto task = [probe] { *probe = 0; };
-        if (i < shards_.count()) shards_.at(i).post(std::move(task));
-        else shards_.block(std::move(task));
+        links_.add(std::exchange(probe->activity, {}), now);
+        probe->since = std::max<InstantMs>(now, 1);
+        if (i == shards_.count()) {
+            shards_.block([probe] { probe->since = 0; });
+            continue;
+        }
+        shards_.at(i).post([probe, &partitions = partitions_, &shard = shards_.at(i)] {
+            probe->activity = partitions.take_peer_activity(shard);
+            probe->since = 0;
+        });
     }
     return oldest;
 }
 
 void Health::log_fitness(const std::string& why_unfit) {
     if (std::exchange(fit_, why_unfit.empty()) == why_unfit.empty()) return;
-    if (fit_)
-        spdlog::info("[broker {}] disks and event loops respond again, asking to be unfenced",
-                     settings_.id.value);
+    if (fit_) spdlog::info("[broker {}] disks and event loops respond again", settings_.id.value);
     else
         spdlog::error("[broker {}] {}: asking the controller to elect other leaders",
                       settings_.id.value, why_unfit);

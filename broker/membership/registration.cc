@@ -164,6 +164,7 @@ void Registration::beat() {
     fit_at_last_ = health.fit;
     request.sync_ms =
         static_cast<int32_t>(std::min<int64_t>(health.sync_ms.value_or(-1), INT32_MAX));
+    request.symptoms = health.symptoms;
     request.want_fence = !serves_ || !fit_at_last_;
     request.want_shut_down = withdraws_;
     sent_at_ = io::monotonic_clock();
@@ -174,13 +175,14 @@ void Registration::beat() {
               [this](const auto& outcome) { beaten(outcome); });
 }
 
-void Registration::renew_session(int64_t index, bool is_fenced) {
+void Registration::renew_session(int64_t index, const kafka::BrokerHeartbeatResponse& response) {
     check_session();  // its timer may still be due
     const auto now = io::monotonic_clock();
     session_.answered({.sent = sent_at_,
                        .index = index,
                        .by_itself = sent_to_self_ || asks_itself(),
-                       .taken_out = serves_ && !on_served_ && !withdraws_ && is_fenced},
+                       .taken_out = serves_ && !on_served_ && !withdraws_ && response.is_fenced,
+                       .deposed_at = response.demotion.metadata_index},
                       now);
     check_session();
     const milliseconds left(std::max<base::InstantMs>(session_.heard_until() - now, 0));
@@ -235,7 +237,8 @@ void Registration::beaten(
     unanswered_ = out ? 0 : unanswered_ + 1;
     peer_sync_ms_.reset();
     if (out && out->response.peer_sync_ms >= 0) peer_sync_ms_ = out->response.peer_sync_ms;
-    if (out) renew_session(out->index, out->response.is_fenced);
+    if (out) renew_session(out->index, out->response);
+    if (out && health_) health_->set_demotion(out->response.demotion.cause);
     // The controllers may be stopping too.
     if (withdraws_ && unanswered_ >= kMostUnanswered)
         return give_up(fmt::format("no response to {} heartbeats", unanswered_));

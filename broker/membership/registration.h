@@ -73,7 +73,7 @@ class Registration {
     void beat_after(std::chrono::milliseconds);
     void retry_registration(const std::string& why);
     void register_again(kafka::ErrorCode why);
-    void renew_session(int64_t index, bool is_fenced);
+    void renew_session(int64_t index, const kafka::BrokerHeartbeatResponse&);
     void check_session();
     bool asks_itself() const { return link_.controller_id() == request_.broker_id; }
     void withdrawn();

@@ -8,6 +8,7 @@ void Session::answered(const Answer& answer, base::InstantMs now) {
     if (answer.sent <= revoked_at_) return;
     // What others were given while there was no session is known only from there on.
     if (!look(now)) awaited_ = answer.index;
+    awaited_ = std::max(awaited_, answer.deposed_at);
     taken_out_ = answer.taken_out;
     if (heard_of_ > 0 && now - heard_of_ >= silence(now)) {
         silence_ = now - heard_of_;

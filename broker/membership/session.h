@@ -17,6 +17,9 @@ class Session {
         /// into account (controller::Sessions): its answers count for half as long.
         bool by_itself = false;
         bool taken_out = false;  // it says that the broker is out of service
+        /// The index of an entry that took leaderships from it. It has no session until it has
+        /// applied that entry, which may take long on a sick broker.
+        int64_t deposed_at = 0;
     };
 
     explicit Session(base::InstantMs length) : length_(length) {}

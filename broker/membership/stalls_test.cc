@@ -27,7 +27,7 @@ class StallsTest : public testing::Test {
     InstantMs now = 1'000'000;
     std::optional<InstantMs> since;
     std::function<void()> each_look;
-    Stalls stalls{{.timeout_ms = 3000, .longest_gap_ms = 1000, .longest_calm_ms = 60'000}};
+    Stalls stalls{{.timeout_ms = 3000, .longest_gap_ms = 1000}};
 };
 
 TEST_F(StallsTest, WhatTakesTooLongIsAStall) {
@@ -50,41 +50,13 @@ TEST_F(StallsTest, AProcessThatWasPausedBlamesNoDisk) {
     EXPECT_EQ(until(true), 3000);
 }
 
-TEST_F(StallsTest, ItIsOverAfterATimeWithout) {
-    since = now;
-    until(true);
-    since.reset();
-    EXPECT_EQ(until(false), 3000);
-}
-
-TEST_F(StallsTest, OneThatIsStillSlowIsNotOver) {
-    since = now;
-    until(true);
-    since = now;
-    each_look = [this] {
-        if (now - *since >= 2500) since = now;
-    };
-    EXPECT_EQ(until(false, 60'000), 60'000);
-    each_look = [this] { since = now; };
-    EXPECT_LE(until(false), 3000);
-}
-
-TEST_F(StallsTest, TheNextOneSoonTakesLongerToBeOver) {
-    InstantMs took = 0;
-    for (InstantMs expected : {3000, 6000, 12'000, 24'000, 48'000, 60'000, 60'000}) {
+TEST_F(StallsTest, ItIsOverAtOnceHoweverOftenItRecurs) {
+    for (int i = 0; i < 5; ++i) {
         since = now;
-        until(true);
+        ASSERT_EQ(until(true), 3000);
         since.reset();
-        EXPECT_EQ(took = until(false), expected);
+        EXPECT_EQ(until(false), 500);
     }
-    for (int i = 0; i < 1300; ++i) {  // more than ten minutes without
-        now += 500;
-        look();
-    }
-    since = now;
-    until(true);
-    since.reset();
-    EXPECT_EQ(until(false), 3000);
 }
 
 }  // namespace

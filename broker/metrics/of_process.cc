@@ -23,6 +23,8 @@ void add_degradations(const Scrape& s, Samples& to) {
     using kafka::Degradation;
     std::map<std::pair<std::string, std::string>, int> values{
         {{Degradation::stalled_event_loop, ""}, 0},
+        {{Degradation::slow_network, ""}, 0},
+        {{Degradation::unresponsive, ""}, 0},
         {{Degradation::stalled_disk, s.settings->metadata_dir}, 0}};
     for (const std::string& dir : s.settings->log_dirs)
         for (const char* cause : {Degradation::slow_disk, Degradation::stalled_disk})
@@ -57,7 +59,8 @@ Section of_process() {
                  "",
                  {"cause", "log_dir"},
                  "1 while this node is degraded, otherwise 0. Causes: slow_disk (much slower than "
-                 "those of other brokers), stalled_disk, stalled_event_loop.",
+                 "those of other brokers), stalled_disk, stalled_event_loop, slow_network (its "
+                 "followers can't keep up), unresponsive (it keeps pausing or losing its link).",
                  add_degradations},
                 {"moldau_longest_turn_seconds",
                  Kind::gauge,

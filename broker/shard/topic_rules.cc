@@ -123,7 +123,6 @@ replication::Partitions::Settings partition_settings(const config::ConfigView& c
     out.options.write_caching = configs.topic_bool(topic.name, "write.caching");
     out.options.lag_max_ms = configs.broker_int("replica.lag.time.max.ms");
     out.options.slow_ms = configs.broker_int("replica.slow.threshold.ms");
-    out.options.session_ms = configs.broker_int("broker.session.timeout.ms");
     apply_tiering(configs, topic, out);
     return out;
 }

@@ -3,6 +3,8 @@
 #include <cstdint>
 #include <optional>
 
+#include "common/base/lateness.h"
+
 namespace base {
 
 /// Whether one replica of a log is persistently slower than its peers. Times one write after the
@@ -24,20 +26,23 @@ class Pace {
         if (const auto awaited = awaits_peers(); awaited && position >= *awaited)
             write_->peers_took = now - write_->appended_at;
     }
-    /// The replica has the log up to `position`. A write that was not late clears its record.
+    /// The replica has the log up to `position`.
     void reached(int64_t position, int64_t min_delay, int64_t now) {
         if (!write_ || position < write_->position) return;
         const int64_t last = lateness(min_delay, now);
-        late_for_ = last > 0 ? late_for_ + last : 0;
-        max_peer_delay_ = last > 0 ? max_peer_delay() : 0;
+        if (last > 0) record_.add_late(last);
+        else record_.add_timely(now - reached_at_);
+        if (last > 0) max_peer_delay_ = max_peer_delay();
+        else if (record_.sum() == 0) max_peer_delay_ = 0;
+        reached_at_ = now;
         write_.reset();
     }
     /// Stops timing the write, because the caller was paused and its time says nothing.
     void discard() { write_.reset(); }
 
-    /// How long the latest writes have taken in total, as far back as all were late.
+    /// The sum of the late writes, including the timed one: see Lateness.
     int64_t late_for(int64_t min_delay, int64_t now) const {
-        return late_for_ + lateness(min_delay, now);
+        return record_.sum() + lateness(min_delay, now);
     }
     /// The longest that the peers took for one of those writes, or for the timed one.
     int64_t max_peer_delay() const {
@@ -58,7 +63,8 @@ class Pace {
     }
 
     std::optional<Write> write_;
-    int64_t late_for_ = 0;
+    Lateness record_;
+    int64_t reached_at_ = 0;
     int64_t max_peer_delay_ = 0;
 };
 

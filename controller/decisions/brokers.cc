@@ -219,10 +219,7 @@ kafka::Outcome<Decision<HeartbeatAnswer>> heartbeat(const State& state, const He
     Decision<HeartbeatAnswer> d;
     if (beat.wants_shutdown) {
         d = withdraw(state, broker, known, most);
-    } else if (beat.wants_fence) {
-        if (!broker.fenced && is_spared(state, broker.id)) d.records = fencing(state, broker);
-        d.response.fenced = broker.fenced || !d.records.empty();
-    } else if (beat.metadata_index >= broker.epoch) {
+    } else if (!beat.wants_fence && beat.metadata_index >= broker.epoch) {
         d.records = entering(state, broker);
         d.response.fenced = false;
     } else {

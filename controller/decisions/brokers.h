@@ -65,9 +65,8 @@ struct Withdrawal {
 /// Partitions that one heartbeat of a broker that shuts down moves at most.
 constexpr size_t kMostMovedAtOnce = 1000;
 
-/// Unfences it once it has followed the metadata to its own registration. Fences it if it wants to
-/// be and is spared (see is_spared): where nobody could go on in its place, as in a cluster of one,
-/// a disk that stalls is better than no leader. When it wants to shut down it gives up its
+/// Unfences it once it has followed the metadata to its own registration, unless it wants to be
+/// fenced. Whether it then is fenced, the Judge decides. When it wants to shut down it gives up its
 /// leaderships and leaves the ISRs, `most` at a time; it may stop when all others have seen that.
 /// A shutdown that it doesn't ask for any more was called off: it may lead again. 77, 102.
 kafka::Outcome<Decision<HeartbeatAnswer>> heartbeat(const State&, const Heartbeat&,

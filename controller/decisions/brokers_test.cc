@@ -321,32 +321,6 @@ TEST_F(Brokers, HeartbeatsUnfenceOnceTheRegistrationIsSeen) {
               ErrorCode::stale_broker_epoch);
 }
 
-TEST_F(Brokers, AreFencedOnDemandWhereOthersGoOn) {
-    const Heartbeat ill{.broker = k0, .epoch = 1, .metadata_index = 9, .wants_fence = true};
-    const auto tell = [&] { return cluster.commit(*heartbeat(cluster.state(), ill, {})); };
-    cluster.static_configs["min.insync.replicas"] = "2";
-    EXPECT_FALSE(tell().fenced) << "nothing could be acknowledged with one in sync";
-    cluster.static_configs["min.insync.replicas"] = "1";
-    EXPECT_TRUE(tell().fenced);
-    EXPECT_TRUE(cluster.image()->broker(k0)->fenced);
-    EXPECT_EQ(partition(1).leader, k1);
-    EXPECT_TRUE(tell().fenced) << "told again";
-    cluster.commit(*beat(cluster.state(), k0, 1));
-    EXPECT_TRUE(cluster.image()->active(k0));
-    EXPECT_EQ(partition(0).leader, k0) << "nobody else has it";
-    EXPECT_FALSE(tell().fenced) << "it is in sync with nobody";
-    EXPECT_EQ(partition(0).leader, k0);
-}
-
-TEST_F(Brokers, AreFencedOnDemandAfterTheyHaveLeftAllIsrs) {
-    TestCluster two{2};
-    auto row = partition_of(0, {k1, k0});
-    row.isr = {k1};
-    two.replay({metadata::topic_record("t", kTopic), metadata::partition_record(kTopic, row)});
-    const Heartbeat ill{.broker = k0, .epoch = 1, .metadata_index = 9, .wants_fence = true};
-    EXPECT_TRUE(two.commit(*heartbeat(two.state(), ill, {})).fenced);
-}
-
 TEST_F(Brokers, AShutdownThatIsCalledOffEnds) {
     Heartbeat beat{.broker = k0, .epoch = 1, .metadata_index = 5, .wants_shutdown = true};
     EXPECT_TRUE(cluster.commit(*heartbeat(cluster.state(), beat, {})).leads_nothing);

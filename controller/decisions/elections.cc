@@ -285,24 +285,6 @@ bool leads(const metadata::Image& image, BrokerId broker) {
     return false;
 }
 
-bool is_spared(const State& state, BrokerId broker) {
-    const TopicRules rules(state);
-    bool has_replicas = false;
-    bool is_in_sync = false;
-    for (const auto& [name, topic] : state.image.topics()) {
-        for (const auto& p : topic->partitions) {
-            has_replicas = has_replicas || contains(p->replicas, broker);
-            if (!contains(p->isr, broker)) continue;
-            is_in_sync = true;
-            const Ids rest = without(p->isr, {broker});
-            if (rest.size() >= effective(rules.min_isr(*topic), p->max_min_isr()) &&
-                std::ranges::any_of(rest, [&](BrokerId id) { return state.image.active(id); }))
-                return true;
-        }
-    }
-    return has_replicas && !is_in_sync;
-}
-
 metadata::ImagePtr replayed(const State& state, const Records& records) {
     metadata::Delta delta{std::make_shared<const metadata::Image>(state.image)};
     for (const auto& r : records)

@@ -112,10 +112,6 @@ bool has_replicas(const metadata::Image&, base::BrokerId);
 /// Whether it leads any partition.
 bool leads(const metadata::Image&, base::BrokerId);
 
-/// Whether some partition that it is in sync of would go on without it: others that are in sync
-/// could lead, and be enough for acks=all. Also if it has left the ISRs of all its partitions.
-bool is_spared(const State&, base::BrokerId);
-
 /// Elects leaders of partitions, or of all (KIP-460), each on its own: 3 if unknown, 84 if the
 /// preferred one leads already or is drained, or (unclean) anybody leads, 80 and 83 if who should
 /// lead can't; 5 while log reports are about to come; 42 for a kind of election that there is not.

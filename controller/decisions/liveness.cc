@@ -17,6 +17,7 @@ void Sessions::begin(InstantMs now, const std::optional<Silent>& before) {
     sessions_.clear();
     last_call_ = now;
     began_ = running_;
+    majority_silent_at_ = all_silent_at_ = std::nullopt;
     silent_ = before ? before->id : metadata::kNoBroker;
     silent_ms_ =
         before ? std::clamp<InstantMs>(now - before->since, 0, options_.session_ms / 2) : 0;
@@ -51,11 +52,32 @@ const Sessions::Session* Sessions::find(const Broker& broker) const {
     return it != sessions_.end() && it->second.epoch == broker.epoch ? &it->second : nullptr;
 }
 
+InstantMs Sessions::heard_at(const metadata::Broker& broker) const {
+    if (const Session* session = find({broker.id, broker.epoch})) return session->last;
+    return began_ - (broker.id == silent_ ? silent_ms_ : 0);
+}
+
 /// When the session of a broker is over, on the clock of running().
 InstantMs Sessions::end_of(const metadata::Broker& broker) const {
-    if (const Session* session = find({broker.id, broker.epoch}))
-        return session->lost ? session->last : session->last + options_.session_ms;
-    return began_ + options_.session_ms - (broker.id == silent_ ? silent_ms_ : 0);
+    constexpr int64_t max_sessions = 3;
+    const InstantMs heard = heard_at(broker);
+    if (const Session* session = find({broker.id, broker.epoch}); session && session->lost)
+        return heard;
+    const InstantMs excused_until = std::min(majority_silent_at_.value_or(heard),
+                                             heard + (max_sessions - 1) * options_.session_ms);
+    return std::max({heard, excused_until, all_silent_at_.value_or(heard)}) + options_.session_ms;
+}
+
+void Sessions::note_shared_silence(const metadata::Image& image) {
+    size_t in_service = 0, silent = 0;
+    for (const auto& [id, broker] : image.brokers()) {
+        if (broker->fenced) continue;
+        ++in_service;
+        if (running_ - heard_at(*broker) >= options_.session_ms / 2) ++silent;
+    }
+    if (silent < 2) return;
+    if (2 * silent > in_service) majority_silent_at_ = running_;
+    if (silent == in_service) all_silent_at_ = running_;
 }
 
 bool Sessions::alive(const metadata::Image& image, BrokerId id, InstantMs now) {
@@ -68,6 +90,7 @@ bool Sessions::alive(const metadata::Image& image, BrokerId id, InstantMs now) {
 std::vector<Sessions::Broker> Sessions::expired(const metadata::Image& image, InstantMs now) {
     const InstantMs at = running(now);
     std::erase_if(sessions_, [&](const auto& s) { return !image.broker(s.first); });
+    note_shared_silence(image);
     std::vector<Broker> out;
     for (const auto& [id, broker] : image.brokers())
         if ((!broker->fenced || broker->starting) && end_of(*broker) <= at)
@@ -76,9 +99,7 @@ std::vector<Sessions::Broker> Sessions::expired(const metadata::Image& image, In
 }
 
 InstantMs Sessions::silence(const metadata::Broker& broker, InstantMs now) {
-    if (const Session* session = find({broker.id, broker.epoch}))
-        return running(now) - session->last;
-    return running(now) - began_ + (broker.id == silent_ ? silent_ms_ : 0);
+    return running(now) - heard_at(broker);
 }
 
 Withdrawal Sessions::withdrawal(const metadata::Image& image, const Broker& broker) const {

@@ -20,7 +20,10 @@ namespace controller {
 ///   its silence counts, up to half a session;
 /// - time in which this controller itself did not run, and could not have heard anybody either,
 ///   does not count (KAFKA-15019): of the time between two calls no more than `longest_gap_ms`. It
-///   must be ticked more often than that.
+///   must be ticked more often than that;
+/// - if the majority of the brokers falls silent together, the fault is more likely this
+///   controller's link than theirs. Their sessions then last three times as long, and none ends
+///   while all are silent.
 class Sessions {
   public:
     struct Options {
@@ -61,6 +64,8 @@ class Sessions {
     /// For how long nothing was heard of it, of the time in which this controller could have.
     base::InstantMs silence(const metadata::Broker&, base::InstantMs now);
 
+    /// Counts the milliseconds in which this controller ran.
+    base::InstantMs running(base::InstantMs now);
     /// For the decision on a heartbeat of a broker that shuts down.
     Withdrawal withdrawal(const metadata::Image&, const Broker&) const;
 
@@ -73,11 +78,11 @@ class Sessions {
         std::optional<int64_t> withdrawn;
     };
 
-    /// Counts the milliseconds in which this controller ran.
-    base::InstantMs running(base::InstantMs now);
     /// Null if nothing is known of the broker in that epoch.
     const Session* find(const Broker&) const;
+    base::InstantMs heard_at(const metadata::Broker&) const;
     base::InstantMs end_of(const metadata::Broker&) const;
+    void note_shared_silence(const metadata::Image&);
 
     const Options options_;
     std::map<base::BrokerId, Session> sessions_;
@@ -86,6 +91,8 @@ class Sessions {
     base::InstantMs began_ = 0;  // of running()
     base::BrokerId silent_ = metadata::kNoBroker;
     base::InstantMs silent_ms_ = 0;  // when it began
+    /// When the majority of the brokers, and when all of them, were last silent; of running().
+    std::optional<base::InstantMs> majority_silent_at_, all_silent_at_;
 };
 
 }  // namespace controller

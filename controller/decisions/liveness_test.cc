@@ -18,54 +18,73 @@ class Liveness : public testing::Test {
     std::vector<Broker> pass(base::InstantMs ms) {
         for (; ms > 0; ms -= 100) {
             now += std::min<base::InstantMs>(ms, 100);
+            for (const BrokerId id : beating) sessions.heard({id, 1}, 1, now);
             if (auto out = sessions.expired(image(), now); !out.empty()) return out;
         }
         return {};
     }
 
+    std::vector<BrokerId> beating;
     TestCluster cluster{3};
     Sessions sessions{{.session_ms = 3000, .longest_gap_ms = 250}};
     base::InstantMs now = 1'000'000;
 };
 
 TEST_F(Liveness, SilenceEndsASession) {
+    beating = {k1, k2};
     EXPECT_TRUE(pass(1000).empty());
-    sessions.heard({k1, 1}, 4, now);
     EXPECT_EQ(sessions.silence(*image().broker(k0), now), 1000);
     EXPECT_EQ(sessions.silence(*image().broker(k1), now), 0);
+    EXPECT_TRUE(pass(1900).empty());
     EXPECT_TRUE(sessions.alive(image(), k0, now));
-    EXPECT_EQ(pass(2000), (std::vector<Broker>{{k0, 1}, {k2, 1}}));
+    EXPECT_EQ(pass(100), (std::vector<Broker>{{k0, 1}}));
     EXPECT_FALSE(sessions.alive(image(), k0, now));
     cluster.fence(0);
-    cluster.fence(2);
-    EXPECT_TRUE(pass(900).empty());
-    EXPECT_EQ(pass(200), (std::vector<Broker>{{k1, 1}}));
+    beating = {k2};
+    EXPECT_TRUE(pass(2900).empty());
+    EXPECT_EQ(pass(100), (std::vector<Broker>{{k1, 1}}));
+}
+
+TEST_F(Liveness, AMajorityThatFallsSilentTogetherHasThreeSessions) {
+    beating = {k1};
+    EXPECT_TRUE(pass(8900).empty());
+    EXPECT_EQ(pass(100), (std::vector<Broker>{{k0, 1}, {k2, 1}}));
+}
+
+TEST_F(Liveness, WhileAllAreSilentNoSessionEndsAndEachHasAWholeOneAfterwards) {
+    EXPECT_TRUE(pass(600'000).empty());
+    beating = {k0, k1};
+    EXPECT_TRUE(pass(2900).empty());
+    EXPECT_EQ(pass(100), (std::vector<Broker>{{k2, 1}}));
 }
 
 TEST_F(Liveness, ANewControllerGivesEverybodyAWholeSession) {
-    EXPECT_EQ(pass(60'000).size(), 3u);
+    beating = {k1, k2};
+    EXPECT_EQ(pass(60'000).size(), 1u);
     sessions.begin(now);
     EXPECT_TRUE(pass(2900).empty());
-    EXPECT_EQ(pass(100).size(), 3u);
+    EXPECT_EQ(pass(100).size(), 1u);
 }
 
 TEST_F(Liveness, TheControllerBeforeHasBeenSilentForLonger) {
+    beating = {k0, k2};
     sessions.begin(now, Sessions::Silent{k1, now - 1300});
     EXPECT_TRUE(pass(1600).empty());
     EXPECT_EQ(pass(100), (std::vector<Broker>{{k1, 1}}));
     EXPECT_EQ(sessions.silence(*image().broker(k1), now), 3000);
+
     sessions.begin(now, Sessions::Silent{k1, now - 60'000});
     EXPECT_TRUE(pass(1400).empty()) << "it has half a session to find the new controller";
-    sessions.heard({k1, 1}, 4, now);
-    EXPECT_EQ(pass(1600), (std::vector<Broker>{{k0, 1}, {k2, 1}}));
+    EXPECT_EQ(pass(100), (std::vector<Broker>{{k1, 1}}));
 }
 
 TEST_F(Liveness, TimeInWhichTheControllerStoodStillDoesNotCount) {
     for (auto id : {k0, k1, k2}) sessions.heard({id, 1}, 1, now);
     now += 60'000;
     EXPECT_TRUE(sessions.expired(image(), now).empty());
+    beating = {k1, k2};
     EXPECT_TRUE(pass(2700).empty());
-    EXPECT_EQ(pass(100).size(), 3u);
+    EXPECT_EQ(pass(100).size(), 1u);
 }
 
 TEST_F(Liveness, ADeathThatIsSeenEndsTheSessionAtOnce) {

@@ -15,6 +15,18 @@ namespace controller::rpc {
 
 using ClientOptions = transport::CallerOptions;
 
+/// The part of a Client that takes requests to the active controller. A simulation replaces it.
+class CallSender {
+  public:
+    using CallDone = base::Function<void(base::Result<CallResult>)>;
+
+    virtual ~CallSender() = default;
+    /// `address` is HOST:PORT. `to` is the id of the node that is expected there, -1 if it is not
+    /// known: for set_cut only.
+    virtual void call(const std::string& address, int32_t to, const Call&,
+                      std::chrono::milliseconds timeout, CallDone done) = 0;
+};
+
 /// Calls other nodes' Endpoints, as transport::Caller does.
 ///
 /// All but the constructor and stop() is called on the home shard, where `done` runs too, later and
@@ -24,17 +36,14 @@ using ClientOptions = transport::CallerOptions;
 ///   kResourceExhausted  a message above the bound
 ///   kInternal           an answer that no node gives
 /// Whether the call has had an effect is known only from an answer of the node.
-class Client {
+class Client final : public CallSender {
   public:
     explicit Client(io::Shard& home, ClientOptions = {});
 
-    using CallDone = base::Function<void(base::Result<CallResult>)>;
     using JoinDone = base::Function<void(base::Result<JoinReply>)>;
     using TransferDone = base::Function<void(base::Status)>;
-    /// `address` is HOST:PORT. `to` is the id of the node that is expected there, -1 if it is not
-    /// known: for set_cut only.
     void call(const std::string& address, int32_t to, const Call&,
-              std::chrono::milliseconds timeout, CallDone done);
+              std::chrono::milliseconds timeout, CallDone done) override;
     void join(const std::string& address, int32_t to, const JoinRequest&,
               std::chrono::milliseconds timeout, JoinDone done);
     /// From a client, which set_cut does not know.

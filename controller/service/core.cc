@@ -189,6 +189,7 @@ void Service::Core::stop_deciding(const Error& why) {
     balancing_.reset();
     link_progress_ = {};
     clocks_ = {};
+    judge_ = Judge(options_.slow_ms);
     const auto& reason = failed_.code != ErrorCode::none ? failed_ : why;
     for (auto& p : std::exchange(pending_, {}))
         for (auto& done : p.done) done(reason, 0);
@@ -206,6 +207,7 @@ void Service::Core::look_after() {
     step_voters();
     begin_deciding();
     if (!active()) return;
+    judge_.tick(*head_, sessions_, options_.now());
     for (const auto& broker : sessions_.expired(*head_, options_.now())) {
         if (!active()) return;
         const auto silent = sessions_.silence(*head_->broker(broker.id), options_.now());
@@ -329,10 +331,7 @@ void Service::Core::take(Records records, Done done, std::string cause) {
             pending_.back().done.push_back(std::move(done));
             return;
         }
-        return quorum_->read([self = shared_from_this(),
-                              done = std::move(done)](bool leads) mutable {
-            done(leads ? Error{} : self->not_active(), self->quorum_->image()->position().index);
-        });
+        return take_independent(std::move(done), false);
     }
     metadata::v1::Entry entry;
     auto delta = std::make_unique<metadata::Delta>(head_);
@@ -350,8 +349,15 @@ void Service::Core::take(Records records, Done done, std::string cause) {
     pending_.back().done.push_back(std::move(done));
 }
 
+void Service::Core::take_independent(Done done, bool unconfirmed) {
+    if (unconfirmed) return done({}, quorum_->image()->position().index);
+    quorum_->read([self = shared_from_this(), done = std::move(done)](bool leads) mutable {
+        done(leads ? Error{} : self->not_active(), self->quorum_->image()->position().index);
+    });
+}
+
 void Service::Core::take_unconfirmed(Done done) {
-    if (pending_.empty()) return done({}, quorum_->image()->position().index);
+    if (pending_.empty()) return take_independent(std::move(done), true);
     pending_.back().done.push_back(std::move(done));
 }
 

@@ -9,6 +9,7 @@
 #include "common/io/shard.h"
 #include "controller/decisions/clocks.h"
 #include "controller/decisions/decision.h"
+#include "controller/decisions/judge.h"
 #include "controller/decisions/link_progress.h"
 #include "controller/decisions/liveness.h"
 #include "controller/decisions/mutation_quotas.h"
@@ -64,6 +65,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
         return options_.authorizer;
     }
     Sessions& sessions() { return sessions_; }
+    Judge& judge() { return judge_; }
     Clocks& clocks() { return clocks_; }
     NodeHealth& node_health() { return node_health_; }
     /// Of partitions that the client creates and deletes, while active; null: it has none.
@@ -86,6 +88,8 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     void take(Records records, Done done, std::string cause = {});
     /// The same for what changes nothing and may rest on a state that is a little old.
     void take_unconfirmed(Done done);
+    /// The same for what changes nothing, and need not wait for earlier decisions to be committed.
+    void take_independent(Done done, bool unconfirmed);
     /// Changes the quorum, and then takes the records; `done` as above. Where the quorum can't be
     /// changed now, nothing is.
     void take_change(const raft::Change&, Records records, Done done, std::string cause = {});
@@ -142,6 +146,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     const base::Uuid raft_cluster_;
     std::shared_ptr<quorum::Quorum> quorum_;
     Sessions sessions_;
+    Judge judge_{options_.slow_ms};
     Clocks clocks_;
     NodeHealth node_health_;
     MutationQuotas mutation_quotas_;

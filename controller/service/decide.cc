@@ -84,6 +84,16 @@ auto decide_guarded(Service::Core& core, Request request, Decide decide_configs)
     return decided(std::move(decision));
 }
 
+void add_sentence(Service::Core& core, base::BrokerId broker,
+                  Decided<kafka::BrokerHeartbeatResponse>& out) {
+    auto sentence = core.judge().sentence(core.state(), broker, core.next_index());
+    if (sentence.records.empty()) return;
+    out.records = std::move(sentence.records);
+    out.cause = std::move(sentence.cause);
+    out.moving = core.moving(broker, Failover::Reason::unfit, 0);
+    out.response.is_fenced = sentence.fences;
+}
+
 }  // namespace
 
 Decided<kafka::CreateTopicsResponse> decide(Service::Core& core,
@@ -285,36 +295,42 @@ Decided<kafka::BrokerHeartbeatResponse> decide(Service::Core& core,
     out.unconfirmed = request.broker_id != core.self().id;
     const Sessions::Broker broker{base::BrokerId{request.broker_id}, request.broker_epoch};
     const auto state = core.state();
+    if (const auto error = stale_epoch(state, broker.id, broker.epoch)) {
+        out.response.error_code = error->code;
+        return out;
+    }
+    Judge& judge = core.judge();
+    judge.report(request, core.now());
+    const bool stays_fenced = request.want_fence || judge.keeps_fenced(state, broker.id);
     auto outcome = heartbeat(state,
                              {.broker = broker.id,
                               .epoch = broker.epoch,
                               .metadata_index = request.current_metadata_offset,
-                              .wants_fence = request.want_fence,
+                              .wants_fence = stays_fenced,
                               .wants_shutdown = request.want_shut_down},
                              core.sessions().withdrawal(state.image, broker));
-    if (!outcome) {
-        out.response.error_code = outcome.error().code;
-        return out;
-    }
     const HeartbeatAnswer& answer = outcome->response;
     out.records = std::move(outcome->records);
     out.response.is_caught_up = answer.caught_up;
     out.response.is_fenced = answer.fenced;
     out.response.should_shut_down = answer.may_stop;
-    if (request.want_fence && !answer.fenced)
-        spdlog::debug("broker {} asked to be fenced, but no other in-sync replica could lead",
-                      broker.id.value);
     core.sessions().heard(broker, request.current_metadata_offset, core.now());
     core.node_health().report_sync_time(broker.id, request.sync_ms, core.now());
     out.response.peer_sync_ms = core.node_health().peer_sync_ms(broker.id, core.now()).value_or(-1);
-    if (!out.records.empty())
-        out.cause = request.want_shut_down ? "controlled shutdown"
-                    : request.want_fence ? "requested by the broker, its disk or event loop stalls"
-                                         : "caught up with the metadata log";
-    if (!out.records.empty() && (request.want_shut_down || request.want_fence))
-        out.moving = core.moving(
-            broker.id,
-            request.want_shut_down ? Failover::Reason::shutdown : Failover::Reason::unfit, 0);
+    if (!out.records.empty()) {
+        out.cause =
+            request.want_shut_down ? "controlled shutdown" : "caught up with the metadata log";
+        if (request.want_shut_down)
+            out.moving = core.moving(broker.id, Failover::Reason::shutdown, 0);
+    } else if (state.image.active(broker.id)) {
+        add_sentence(core, broker.id, out);
+    }
+    out.response.demotion = judge.demotion(broker.id);
+    // Where commits are slow, brokers would otherwise lose their sessions with every decision.
+    const auto& committed = *core.quorum().image();
+    out.is_independent = !request.want_shut_down && committed.broker(broker.id) != nullptr &&
+                         *committed.broker(broker.id) == *state.image.broker(broker.id) &&
+                         out.response.demotion.metadata_index <= committed.position().index;
     std::optional<int64_t> withdrawn;
     if (answer.leads_nothing)
         withdrawn = out.records.empty() ? state.image.position().index : core.next_index();

@@ -16,6 +16,9 @@ struct Verdict {
     std::optional<raft::Change> change = {};
     /// Without records: may be answered from a state that is a little old.
     bool unconfirmed = false;
+    /// Without records: the response holds whatever becomes of the decisions that are not committed
+    /// yet.
+    bool is_independent = false;
     std::optional<Service::Core::Moving> moving = {};
     /// Of elections and fencing that come with it, for the log.
     std::string cause = {};

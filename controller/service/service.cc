@@ -26,6 +26,8 @@ void decide_and_answer(Service::Core& core, AnyRequest& request, const Requester
     if (verdict.change)
         return core.take_change(*verdict.change, std::move(verdict.records), std::move(settled),
                                 std::move(verdict.cause));
+    if (verdict.records.empty() && verdict.is_independent)
+        return core.take_independent(std::move(settled), verdict.unconfirmed);
     if (verdict.records.empty() && verdict.unconfirmed)
         return core.take_unconfirmed(std::move(settled));
     core.take(std::move(verdict.records), std::move(settled), std::move(verdict.cause));

@@ -71,6 +71,7 @@ class Service {
         /// This node's. Only for requests of brokers that are too old to send their own.
         std::optional<rights::Authorizer::Settings> authorizer;
         base::InstantMs session_ms = 3000;   // broker.session.timeout.ms
+        base::InstantMs slow_ms = 500;       // replica.slow.threshold.ms
         std::chrono::milliseconds tick{50};  // of Raft
         int heartbeat_ticks = 6;
         int election_ticks = 15;                // a follower campaigns after once to twice as many

@@ -206,7 +206,6 @@ void DecisionsSim::beat(BrokerId id) {
         process.crashed = true;
         return;
     }
-    if (beat.wants_fence && !known->fenced) fencing_ = id;
     const auto answer = commit(*std::move(outcome));
     if (answer.leads_nothing && leads(image(), id)) wrong("it leads something");
     if (!answer.leads_nothing) process.withdrawn.reset();

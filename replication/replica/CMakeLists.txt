@@ -1,5 +1,5 @@
 moldau_library(replica
-    SOURCES follower.cc handover.cc in_sync.cc isolation.cc leader.cc pace.cc replica.cc report.cc
+    SOURCES follower.cc handover.cc in_sync.cc leader.cc pace.cc replica.cc report.cc
     DEPS base)
 
 moldau_test(replica_test

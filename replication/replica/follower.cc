@@ -48,7 +48,7 @@ Effects Replica::attach_answered(const AttachReply& reply, InstantMs now) {
         follower->state = Follower::following;
         follower->lost = false;
         follower->told_held = follower->told_synced = follower->told_start = -1;
-        start_at(accepted->start, e);
+        start_at(std::min(accepted->start, log_.end()), e);
         follower->reported = accepted->high_watermark;
         keep_up(*follower, e);
     } else if (const auto* parted = std::get_if<Diverged>(&reply.outcome)) {

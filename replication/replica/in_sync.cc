@@ -77,8 +77,7 @@ void Replica::review(Leader& leader, Effects& e, InstantMs now) {
         row_.isr.size() < 2 && std::ranges::any_of(leader.peers, [&](const Peer& p) {
             return !p.in_isr && belongs(leader, p, now);
         });
-    const bool cut_off = stays_isolated(leader, now);
-    if ((gives_up() || cut_off) && !somebody_may_join) return resign(e, now);
+    if (gives_up() && !somebody_may_join) return resign(e, now);
     if (leader.pending || now < leader.propose_from) return;
     const bool spare = can_spare_the_damaged(leader, now);
     const bool any_slow = slow_ || std::ranges::any_of(leader.peers, &Peer::is_slow);

@@ -53,7 +53,7 @@ void Replica::follow_row(Leader& leader, bool changed, Effects& e) {
         if (in_isr != peer.in_isr)
             e.isr_changes.push_back(in_isr ? IsrChange{.id = peer.id} : left(peer));
         if (in_isr && !peer.in_isr) peer.pace = {};  // it may have been late while it caught up
-        if (gone(peer.id)) peer.forget_pace();
+        if (gone(peer.id)) forget_pace(peer, leader.timed_at);
         peer.in_isr = in_isr;
         // The row is what became of all proposals for the one before.
         if (changed) peer.proposed = false;
@@ -147,7 +147,7 @@ void Replica::take(const Attach& a, Effects& e, InstantMs now) {
         peer.slow_disk = a.slow_disk;
         peer.start = a.start;
         peer.compacted = a.compacted;
-        if (a.leaves) peer.forget_pace();
+        if (a.leaves) forget_pace(peer, now);
         if (a.leaves) return review(leader, e, now);
         if (std::holds_alternative<Accepted>(reply.outcome)) {
             peer.attached = true;
@@ -189,7 +189,7 @@ Effects Replica::follower_lost(BrokerId id) {
     Peer* peer = leader ? find(leader->peers, id) : nullptr;
     if (peer == nullptr) return e;
     detach(*peer, e);
-    peer->forget_pace();
+    forget_pace(*peer, leader->timed_at);
     return e;
 }
 

@@ -1,6 +1,7 @@
 // The leader's part: which replicas are too slow for the ISR.
 #include <algorithm>
 
+#include "common/base/contains.h"
 #include "replication/replica/replica.h"
 
 namespace replica {
@@ -43,6 +44,34 @@ void Replica::judge_pace(Peer& peer, InstantMs now) const {
         peer.pace = {};
     }
     peer.probation.expire(now);
+}
+
+/// A follower that went away was not slow, and returns as soon as it has caught up. One that keeps
+/// going away would hold up the partition each time, so it stays on probation.
+void Replica::forget_pace(Peer& peer, InstantMs now) const {
+    peer.pace = {};
+    if (!peer.probation.running()) return;
+    const auto before = std::exchange(peer.lost_at, now);
+    if (before && now - *before < 2 * options_.probation.initial_ms)
+        peer.probation.restart(options_.probation, now);
+    else peer.probation = {};
+}
+
+std::vector<BrokerId> Replica::trailing_followers(InstantMs now) const {
+    const auto* leader = std::get_if<Leader>(&role_);
+    if (leader == nullptr || options_.slow_ms == 0) return {};
+    std::vector<BrokerId> trailing;
+    bool holds_up = !enough_in_sync();
+    for (const Peer& peer : leader->peers) {
+        if (peer.left || gone(peer.id) || base::contains(row_.offline, peer.id)) continue;
+        // The measured lag swings between the follower's delay and twice that.
+        const bool is_late = lag_ms(*leader, peer, now) >= 2 * options_.slow_ms;
+        if (!is_late && (peer.attached || peer.in_isr)) return {};
+        holds_up = holds_up || peer.in_isr;
+        trailing.push_back(peer.id);
+    }
+    if (!holds_up) trailing.clear();
+    return trailing;
 }
 
 /// Whether enough are in sync that are neither slow nor damaged.

@@ -70,7 +70,11 @@ TEST_F(PaceTest, ALateFollowerLeavesAndReturnsLaterEachTime) {
 TEST_F(PaceTest, AFollowerThatIsLateOnlyNowAndThenReturns) {
     for (int i = 0; i < 4; ++i) write(5, 600);
     ASSERT_EQ(isr(), (Ids{me, b}));
-    for (int i = 0; i < 40; ++i) write(5, i % 2 == 0 ? 10 : 600);
+    for (int i = 0; i < 40; ++i) {
+        write(5, 600);
+        pass(1500);
+        write(5, 10);
+    }
     EXPECT_EQ(isr(), (Ids{me, b, c}));
 }
 
@@ -82,8 +86,20 @@ TEST_F(PaceTest, NothingWaitsForAFollowerOnProbation) {
 
 TEST_F(PaceTest, NobodyLeavesWhileAllAreSlowOrOnlyNowAndThen) {
     for (int i = 0; i < 20; ++i) write(300, 1000);
-    for (int i = 0; i < 20; ++i) write(5, i % 2 == 0 ? 1900 : 10);
+    for (int i = 0; i < 20; ++i) {
+        write(5, 1900);
+        pass(4000);
+        write(5, 10);
+    }
     EXPECT_EQ(core.row().version, 1);
+}
+
+TEST_F(PaceTest, QuickWritesInBetweenDoNotClearAFollowerThatIsLateHalfTheTime) {
+    for (int round = 0; round < 4; ++round) {
+        write(5, 1000);
+        for (int i = 0; i < 100; ++i) write(5, 10);
+    }
+    EXPECT_EQ(isr(), (Ids{me, b}));
 }
 
 TEST_F(PaceTest, OnASaturatedNetworkOnlyALastingDelayRemovesAFollower) {
@@ -97,7 +113,7 @@ TEST_F(PaceTest, OnASaturatedNetworkOnlyALastingDelayRemovesAFollower) {
 
 TEST_F(PaceTest, TheEndOfSaturationRemovesNoFollowerAndRestoresTheLimit) {
     write(500, 2500);
-    write(5, 10);
+    for (int i = 0; i < 500; ++i) write(5, 10);
     ASSERT_EQ(core.row().version, 1);
     write(5, 2000);
     EXPECT_EQ(isr(), (Ids{me, b}));
@@ -125,6 +141,21 @@ TEST_F(PaceTest, AFollowerThatWasGoneReturnsAtOnce) {
     EXPECT_EQ(proposed(attach(c, 1, 1, 1, 2)), (Ids{me, b, c}));
 }
 
+TEST_F(PaceTest, AFollowerThatIsSoonGoneAgainStaysOnProbation) {
+    for (const Offset end : {1, 2}) {
+        append(end);
+        acknowledge(b, end, end);
+        pass(2000);
+        ASSERT_EQ(isr(), (Ids{me, b}));
+        core.follower_lost(c);
+        decide(attach(c, end, end, 1, ++reports));
+    }
+    pass(9000);
+    EXPECT_EQ(isr(), (Ids{me, b}));
+    pass(1500);
+    EXPECT_EQ(isr(), (Ids{me, b, c}));
+}
+
 TEST_F(PaceTest, AFollowerWithASlowDiskIsInSyncOnlyWhereTwoOthersAreNot) {
     set_min_isr(1, {me, b, c});
     decide(report_disk(c, true));
@@ -146,42 +177,28 @@ TEST_F(PaceTest, ALeaderWithASlowDiskResignsOnlyIfTwoFastOnesRemain) {
     EXPECT_FALSE(sent_attach(core.set_slow(false, now))->slow_disk);
 }
 
-class IsolationTest : public PaceTest {
-  protected:
-    IsolationTest() {
-        for (const auto follower : {b, c}) core.follower_lost(follower);
-        alone.row.elr = {b, c};
-    }
-    bool resigns_within(InstantMs ms) {
-        core.assign(alone, now);
-        return core.tick(now += ms).propose.has_value();
-    }
+TEST_F(PaceTest, FollowersTrailOnlyWhileNoneKeepsUp) {
+    append(1);
+    pass(900);
+    EXPECT_EQ(core.trailing_followers(now), Ids{});
+    pass(100);
+    EXPECT_EQ(core.trailing_followers(now), (Ids{b, c}));
+    acknowledge(b, 1, 1);
+    EXPECT_EQ(core.trailing_followers(now), Ids{});
+}
 
-    Assignment alone = row(1, 2, {me});
-};
-
-TEST_F(IsolationTest, ALeaderResignsToFollowersThatReachOnlyTheController) {
-    EXPECT_FALSE(resigns_within(3999));
+TEST_F(PaceTest, FollowersThatCannotAttachTrailWhileTooFewAreInSync) {
+    for (const auto follower : {b, c}) core.follower_lost(follower);
+    auto alone = row(1, 2, {me});
+    core.assign(alone, now);
+    EXPECT_EQ(core.trailing_followers(now), (Ids{b, c}));
     EXPECT_FALSE(core.at_rest());
-    const auto e = core.tick(++now);
-    ASSERT_TRUE(e.propose);
-    EXPECT_EQ(proposed(e), Ids{});
-}
-
-TEST_F(IsolationTest, ANewLeaderGivesThemLongerToConnect) {
-    alone.row.epoch = 2;
-    EXPECT_FALSE(resigns_within(31'999));
-    EXPECT_TRUE(core.tick(++now).propose);
-}
-
-TEST_F(IsolationTest, ItStaysIfTheyCouldNotCommitWithoutIt) {
     alone.brokers[c].active = false;
-    EXPECT_FALSE(resigns_within(60'000));
-}
-
-TEST_F(IsolationTest, ItStaysIfNoneOfThemMayBeElected) {
-    alone.row.elr.clear();
-    EXPECT_FALSE(resigns_within(60'000));
+    core.assign(alone, now);
+    EXPECT_EQ(core.trailing_followers(now), Ids{b});
+    alone.min_isr = 1;
+    core.assign(alone, now);
+    EXPECT_EQ(core.trailing_followers(now), Ids{});
 }
 
 }  // namespace

@@ -225,7 +225,7 @@ bool Replica::at_rest() const {
         return safe_end(p) >= leader->end && !p.left && !p.damaged && !p.is_slow();
     };
     const bool wants_change = leader->pending || gives_up() || damaged_ || slow_ ||
-                              row_.recovering || resigns() || is_isolated(*leader);
+                              row_.recovering || resigns() || !enough_in_sync();
     return !wants_change && high_watermark_ >= leader->end &&
            std::ranges::all_of(leader->peers, settled);
 }

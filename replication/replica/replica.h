@@ -39,9 +39,6 @@ struct Options {
     base::Backoff probation{10'000, 300'000};
     /// After a longer time without an event, this process was probably paused.
     InstantMs max_pause_ms = 1'000;
-    /// A leader that is cut off from its followers resigns after this. It must exceed their session
-    /// timeout: by then followers that have died are fenced. 0: it stays.
-    InstantMs isolated_ms = 4'000;
 };
 
 /// A change of the ISR, for the controller (AlterPartition). It is no longer recovering with it.
@@ -193,8 +190,8 @@ class Replica {
     /// where enough are in sync without it, it is not: a follower leaves the ISR, a leader resigns.
     /// Elsewhere it stays, as it has all the rest, and all that is new: damage stops no produces.
     Effects set_damaged(bool, InstantMs now);
-    /// Whether its disk is much slower than those of other brokers. As with damage, but at least
-    /// two others must remain in sync.
+    /// Whether its disk is much slower than those of other brokers, or the controller has demoted
+    /// its broker. As with damage, but at least two others must remain in sync.
     Effects set_slow(bool, InstantMs now);
 
     // ------------------------------------------------------------------------------ as the leader
@@ -248,10 +245,11 @@ class Replica {
     /// Leading still, though it has asked that another one does: that one may lead already, and
     /// have a higher high watermark.
     bool resigns() const;
-    /// Resigning because its disk is slow.
+    /// Resigning because it is slow.
     bool demoted() const { return slow_ && resigns(); }
-    /// Leading, and cut off from followers that could lead and commit without it.
-    bool isolated() const { return leading() && is_isolated(std::get<Leader>(role_)); }
+    /// The followers of a leader that none of them keeps up with, if that holds up acks=all. Only
+    /// the controller can tell whose fault that is.
+    std::vector<BrokerId> trailing_followers(InstantMs now) const;
     /// Whether a log that was incomplete has caught up, or is the partition's log by election.
     bool log_is_complete() const;
     /// Where this leader's epoch began. Leaders only.
@@ -287,12 +285,9 @@ class Replica {
         base::Pace pace = {};
         base::Probation probation = {};  // runs while it counts as slow by its pace
 
+        std::optional<InstantMs> lost_at = {};  // when it last went away while it counted as slow
+
         bool is_slow() const { return slow_disk || probation.running(); }
-        /// It was not slow, but gone.
-        void forget_pace() {
-            pace = {};
-            probation = {};
-        }
     };
     struct Pending {
         Proposal proposal;
@@ -305,7 +300,6 @@ class Replica {
         std::optional<Pending> pending;  // at most one, sent again until the row answers
         InstantMs propose_from = 0;      // not before
         InstantMs timed_at = 0;          // the followers, last
-        std::optional<InstantMs> isolated_at = std::nullopt;
     };
     struct Follower {
         enum State { asking, cutting, following };
@@ -381,11 +375,8 @@ class Replica {
     bool others_have(const Leader&, const Peer&, Offset end) const;
     void time_followers(Leader&, InstantMs now);
     void judge_pace(Peer&, InstantMs now) const;
+    void forget_pace(Peer&, InstantMs now) const;
     bool can_spare_the_slow(const Leader&, InstantMs now) const;
-
-    // isolation.cc
-    bool is_isolated(const Leader&) const;
-    bool stays_isolated(Leader&, InstantMs now) const;
 
     // handover.cc
     bool leader_hands_over(const Assignment&) const;

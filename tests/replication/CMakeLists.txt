@@ -1,7 +1,7 @@
 # Runs the replica core against the controller's real decisions, so it spans folders. The parts are not linked to the
 # core, because the mutants use a modified copy of it.
 add_library(replica_sim_parts OBJECT
-    ${CMAKE_SOURCE_DIR}/broker/replicas/assignments.cc
+    ${CMAKE_SOURCE_DIR}/broker/replicas/assignments.cc ${CMAKE_SOURCE_DIR}/replication/log_rules.cc
     sim/cluster.cc sim/ghost.cc sim/log.cc sim/metadata.cc
     sim/simulation.cc sim/simulation_damage.cc sim/simulation_faults.cc sim/simulation_links.cc
     sim/simulation_slow.cc)
@@ -26,7 +26,7 @@ moldau_test(replica_stories_test
 
 # A copy of the core with faults that can be switched on; see mutants/mutants.txt.
 moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/replication/replica replica
-    follower.cc in_sync.cc isolation.cc leader.cc pace.cc replica.cc report.cc)
+    follower.cc in_sync.cc leader.cc pace.cc replica.cc report.cc)
 moldau_test(replica_mutants_test
     SOURCES mutants/mutants_test.cc ${mutated}
     DEPS replica_sim_parts sim_tests

@@ -9,6 +9,42 @@ namespace kafka {
 
 /// Of the fields that are specific to Moldau; far above Kafka's own.
 inline constexpr uint32_t sync_time_tag = 10'000;
+inline constexpr uint32_t judge_tag = 10'001;
+
+/// What a broker reports to the controller's judge. Specific to Moldau.
+struct BrokerSymptoms {
+    int32_t interval_ms = 0;  // between its heartbeats; 0 from releases up to 0.4.0
+    /// The longest that it has waited for a disk or an event loop since its last heartbeat.
+    int32_t wait_ms = 0;
+    bool stalled = false;  // it sets want_fence only because such a wait lasts too long
+    /// The followers of those partitions in which no follower keeps up with this broker.
+    std::vector<int32_t> trailing_followers = {};
+    /// The leaders that send it so many records that their links may be saturated, but do work.
+    std::vector<int32_t> busy_leaders = {};
+
+    static void fields(auto& m, auto& f) {
+        f("interval_ms", m.interval_ms);
+        f("wait_ms", m.wait_ms);
+        f("stalled", m.stalled);
+        f("trailing_followers", m.trailing_followers);
+        f("busy_leaders", m.busy_leaders);
+    }
+    bool operator==(const BrokerSymptoms&) const = default;
+};
+
+/// What the controller's judge has decided about a broker. Specific to Moldau.
+struct BrokerDemotion {
+    /// A cause of Degradation, while its replicas should leave the ISRs that can spare them.
+    std::string cause;
+    /// The last entry of the metadata log that took leaderships from it without fencing it.
+    int64_t metadata_index = 0;
+
+    static void fields(auto& m, auto& f) {
+        f("cause", m.cause);
+        f("metadata_index", m.metadata_index);
+    }
+    bool operator==(const BrokerDemotion&) const = default;
+};
 
 /// Keeps a broker's session with the controller alive, and asks for the state that the broker wants
 /// to be in (KIP-631).
@@ -24,6 +60,7 @@ struct BrokerHeartbeatRequest {
     // those that take no new replicas (KIP-1066); null: not known yet
     std::optional<std::vector<base::Uuid>> cordoned_log_dirs;
     int32_t sync_ms = -1;  // of a sync in its slowest healthy log directory; -1: unknown
+    BrokerSymptoms symptoms;
 
     static void fields(auto& m, auto& f) {
         f("broker_id", m.broker_id);
@@ -34,6 +71,7 @@ struct BrokerHeartbeatRequest {
         f.tag(0, "offline_log_dirs", m.offline_log_dirs, since(1));
         f.tag(1, "cordoned_log_dirs", m.cordoned_log_dirs, since(2));
         f.tag(sync_time_tag, "sync_ms", m.sync_ms, since(0), -1);
+        f.tag(judge_tag, "symptoms", m.symptoms, since(0));
     }
     bool operator==(const BrokerHeartbeatRequest&) const = default;
 };
@@ -47,6 +85,7 @@ struct BrokerHeartbeatResponse {
     bool is_fenced = true;
     bool should_shut_down = false;  // no partition is led by it any more
     int32_t peer_sync_ms = -1;      // the median `sync_ms` of the other brokers; -1: unknown
+    BrokerDemotion demotion;
 
     static void fields(auto& m, auto& f) {
         f("throttle_time_ms", m.throttle_time_ms);
@@ -55,6 +94,7 @@ struct BrokerHeartbeatResponse {
         f("is_fenced", m.is_fenced);
         f("should_shut_down", m.should_shut_down);
         f.tag(sync_time_tag, "peer_sync_ms", m.peer_sync_ms, since(0), -1);
+        f.tag(judge_tag, "demotion", m.demotion, since(0));
     }
     bool operator==(const BrokerHeartbeatResponse&) const = default;
 };

@@ -227,7 +227,7 @@ def test_drains_lose_no_record_with_acks_1(three):
     assert not acknowledged - set(three.consume(TOPIC))
 
 
-def test_a_leader_that_is_cut_from_its_followers_resigns(three, tmp_path):
+def test_a_leader_that_is_cut_from_its_followers_is_replaced(three, tmp_path):
     isolated, *followers = replicas = [3, 4, 5]
     session = "--set=broker.session.timeout.ms=6000"
     three.start("--set=balancer.enable=false", session)
@@ -240,7 +240,7 @@ def test_a_leader_that_is_cut_from_its_followers_resigns(three, tmp_path):
         for follower in followers:
             three.local("cut", isolated, follower)
         wait_until(lambda: partitions(three)[0]["leader"] in followers, "a follower leads")
-        assert "resigning: cut off from the followers" in three.log(isolated)
+        wait_until(lambda: "demoted: slow network" in three.log(isolated), "it logs the cause")
         wait_for_acknowledgements(load)
         three.local("heal")
         wait_until(lambda: sorted(partitions(three)[0]["isr"]) == replicas, "it is in sync again")

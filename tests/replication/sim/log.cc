@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "replication/log_rules.h"
+
 namespace replica::sim {
 
 EpochEnd Log::end_of_epoch(LeaderEpoch epoch) const {
     const auto known = lineage_.end_of(epoch, end());
-    return {known.epoch, known.end};
+    return replication::log_rules::end_of_epoch(epoch, {known.epoch, known.end}, last_epoch(),
+                                                end());
 }
 
 std::vector<Record> Log::read(Offset from, size_t most) const {

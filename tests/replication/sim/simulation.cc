@@ -106,7 +106,7 @@ void Simulation::draw_knobs(Options& o) {
     o.lost_max_ms = o.lag_max_ms % 3 == 1 ? o.lag_max_ms / 2 : o.lag_max_ms;
     o.join_wait_ms = world_.chance(50) ? 0 : world_.below(200);
     o.retry_ms = 30 + world_.below(150);
-    o.slow_ms = o.isolated_ms = 0;
+    o.slow_ms = 0;
 }
 
 Cluster::Outside Simulation::outside(bool trace) {
@@ -266,7 +266,6 @@ std::optional<std::string> Simulation::run() {
         if (!until(kToCommit, [&] { return ghost.acks > before + 3; }))
             ghost.fail("nothing is acknowledged, though everything is healed");
         if (with_slow_nodes_) drill_slow_disk();
-        if (with_slow_nodes_) drill_isolated_leader();
         producing_ = false;
         // All that was acknowledged on all replicas, and nothing else.
         if (!until(kToSettle, [this] { return settled(); }))

@@ -112,11 +112,9 @@ class Simulation {
     bool is_in_full_strength();
     bool reaches_full_strength();
     void drill_slow_disk();
-    void drill_isolated_leader();
 
     base::sim::World world_;
     bool with_slow_nodes_ = false;
-    BrokerId isolated_ = kNobody;  // from the other brokers, after everything else has healed
     Knobs knobs_;
     bool quiet_ = false;
     bool producing_ = true;

@@ -6,7 +6,6 @@
 namespace replica::sim {
 
 bool Simulation::passes(BrokerId from, BrokerId to) {
-    if (from != kNobody && to != kNobody && (from == isolated_ || to == isolated_)) return false;
     return quiet_ || (!world_.chance(knobs_.loss) && !cut_.contains({from, to}));
 }
 

@@ -1,4 +1,4 @@
-// Slow disks, and a leader that is cut off from its followers.
+// Slow disks.
 #include <algorithm>
 
 #include "common/base/contains.h"
@@ -18,7 +18,6 @@ void Simulation::enable_pace(Options& options) {
     options.slow_for_ms = 2 * kSlowSyncMs;
     options.probation = {kMinProbationMs, 10 * kSlowSyncMs};
     options.max_pause_ms = 2 * kSlowSyncMs;
-    options.isolated_ms = 50 + world_.below(400);
 }
 
 /// Disks turn slow and recover. Their brokers find out late, and are sometimes wrong.
@@ -74,22 +73,6 @@ void Simulation::drill_slow_disk() {
         else cluster_->ghost().fail("27: a replica is back in sync while it is slow");
     }
     node.slow = node.knows_slow = false;
-}
-
-void Simulation::drill_isolated_leader() {
-    if (!reaches_full_strength()) return;
-    const auto min_isr = metadata_->min_isr();
-    if (min_isr < 2 || std::ssize(metadata_->row().replicas) <= min_isr) return;
-    isolated_ = metadata_->row().leader;
-    world_.trace("broker %d is cut off from all brokers", isolated_.value);
-    const bool replaced = until(kToReact, [&] {
-        const auto& row = metadata_->row();
-        return !base::contains(row.isr, isolated_) && std::ssize(row.isr) >= min_isr;
-    });
-    if (!replaced) cluster_->ghost().fail("28: a leader that is cut off from its followers stays");
-    for (const auto& [id, node] : cluster_->nodes())
-        if (id != isolated_) break_link(id, isolated_);
-    isolated_ = kNobody;
 }
 
 }  // namespace replica::sim
