@@ -1,3 +1,4 @@
+add_subdirectory(cluster_sim)
 add_subdirectory(node)
 add_subdirectory(replication)
 add_subdirectory(fuzz)

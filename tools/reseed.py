@@ -17,6 +17,7 @@ GROUPS = {"group_mutants_test": "services/groups"}
 PROGRAMS = {
     "balancer": {"balancer_mutants_test": "controller/balancer"},
     "cleaner": {"cleaner_mutants_test": "storage/cleaner"},
+    "cluster": {"cluster_mutants_test": "tests/cluster_sim"},
     "consumer_group": GROUPS,
     "group": GROUPS,
     "links": {"links_sim": "controller/sim/links"},

@@ -48,7 +48,7 @@ def main():
     for number, mutant in enumerate(mutants, 1):
         texts[mutant["file"]] = replaced(texts[mutant["file"]], number, mutant)
     for name, text in texts.items():
-        prelude = f"namespace {namespace} {{ extern int mutant; }}\n#line 1\n"
+        prelude = f"namespace {namespace} {{ extern int mutant; }}\nusing {namespace}::mutant;\n#line 1\n"
         (output / name).parent.mkdir(exist_ok=True)
         (output / name).write_text(prelude + text, encoding="utf-8")
     (output / "mutants.inc").write_text("".join(

@@ -1,0 +1,222 @@
+#include "tests/cluster_sim/checks.h"
+
+#include "absl/strings/str_cat.h"
+#include "common/base/contains.h"
+#include "common/base/sim/exemption.h"
+#include "common/kafka/records/batch.h"
+#include "common/metadata/partition_state.h"
+#include "replication/streams/chunks.h"
+
+namespace cluster_sim {
+
+namespace {
+
+using absl::StrCat;
+
+constexpr InstantMs kCheckIntervalMs = 500;
+constexpr InstantMs kProgressMs = 20'000;
+/// A restart, an election and a new epoch take some twenty syncs, one after the other.
+constexpr InstantMs kSyncsToRecover = 25;
+/// The longest probation, and the time to catch up.
+constexpr InstantMs kRejoinMs = 330'000;
+
+base::sim::Exemption only_sick_replicas_complete(
+    "partitions stood still because only sick replicas had all committed records", 10);
+/// With several faults, or with random losses, the two runs soon part, and either may be unlucky.
+base::sim::Exemption unlucky_outages(
+    "longer outages with the defences under overlapping faults or losses", 15);
+/// Clients reach every machine, so such a partition would serve until Kafka's longer session ends.
+base::sim::Exemption shorter_session(
+    "longer outages of a single replica because the session is shorter", 10);
+
+/// A machine with a slow disk counts as working: it has to be enough for a majority.
+std::set<int> working_machines(const Scenario& scenario, InstantMs now) {
+    std::set<int> working;
+    for (int id = 0; id < scenario.machines(); ++id) working.insert(id);
+    for (const Fault& fault : scenario.faults) {
+        if (!fault.lasts_at(now) || fault.kind == Fault::slow_disk) continue;
+        for (const int id : fault.targets) working.erase(id);
+        for (const int id : fault.peers) working.erase(id);
+    }
+    return working;
+}
+
+InstantMs progress_bound_ms(const Scenario& scenario, InstantMs from, InstantMs to) {
+    InstantMs sync_ms = 0;
+    for (const Fault& fault : scenario.faults)
+        if (fault.kind == Fault::slow_disk && fault.start_ms <= to &&
+            fault.start_ms + fault.length_ms >= from)
+            sync_ms = std::max(sync_ms, fault.amount);
+    return kProgressMs + kSyncsToRecover * sync_ms;
+}
+
+/// Invariant 3.
+class ProgressCheck {
+  public:
+    explicit ProgressCheck(Cluster& cluster) : cluster_(cluster) {}
+
+    Violation check() {
+        const Scenario& scenario = cluster_.scenario();
+        const auto working = working_machines(scenario, cluster_.now());
+        if (std::exchange(working_, working) != working) since_ = cluster_.now();
+        if (2 * count_working(scenario.voters) <= std::ssize(scenario.voters)) return std::nullopt;
+        for (size_t i = 0; i < scenario.topics.size(); ++i)
+            if (auto violation = check_topic(i)) return violation;
+        return std::nullopt;
+    }
+
+  private:
+    int64_t count_working(const std::vector<int>& ids) const {
+        return std::ranges::count_if(ids, [this](int id) { return working_.contains(id); });
+    }
+
+    Violation check_topic(size_t index) {
+        const Topic& topic = cluster_.scenario().topics[index];
+        const int64_t replicas = count_working(topic.replicas);
+        const InstantMs acknowledged_at = cluster_.producer(index).acknowledged().back().at;
+        const InstantMs from = std::max(since_, cluster_.since_start(acknowledged_at));
+        const InstantMs now = cluster_.now();
+        if (replicas < topic.min_isr ||
+            now - from <= progress_bound_ms(cluster_.scenario(), from, now))
+            return std::nullopt;
+        const auto* row = cluster_.row(index);
+        const bool has_candidate = row && count_working(metadata::plain_ids(row->isr)) +
+                                                  count_working(metadata::plain_ids(row->elr)) >
+                                              0;
+        if (has_candidate || replicas == std::ssize(topic.replicas))
+            return StrCat("3: t", index, " has acknowledged nothing from ", from, " to ", now);
+        if (exempted_.insert(index).second) only_sick_replicas_complete.apply();
+        return std::nullopt;
+    }
+
+    Cluster& cluster_;
+    std::set<int> working_;
+    InstantMs since_ = 0;
+    std::set<size_t> exempted_;
+};
+
+bool is_in_full_strength(Cluster& cluster) {
+    for (size_t i = 0; i < cluster.scenario().topics.size(); ++i) {
+        const auto* row = cluster.row(i);
+        const InstantMs acknowledged_at =
+            cluster.since_start(cluster.producer(i).acknowledged().back().at);
+        if (!row || row->isr.size() < row->replicas.size() ||
+            acknowledged_at < cluster.scenario().faults_end_ms() + kCheckIntervalMs)
+            return false;
+    }
+    return true;
+}
+
+/// The sequence numbers in a replica's log, by offset.
+std::vector<int32_t> sequences_on(Broker& broker, const base::TopicId& topic) {
+    std::vector<int32_t> sequences;
+    const auto partition = broker.partitions().find({topic, 0});
+    CHECK(partition.ok()) << partition.error().message;
+    const storage::Log& log = (*partition)->log();
+    while (std::ssize(sequences) < log.end()) {
+        const auto read = log.read(std::ssize(sequences), log.end(), 1, true);
+        CHECK(read.ok()) << read.status();
+        sequences.push_back(
+            kafka::BatchView(replication::streams::load(*read)->bytes()).base_sequence());
+    }
+    return sequences;
+}
+
+/// Invariants 1 and 2.
+Violation check_logs(Cluster& cluster, size_t index) {
+    const Producer& producer = cluster.producer(index);
+    if (!producer.is_idle()) return StrCat("3: t", index, " does not acknowledge its last records");
+    for (const int id : cluster.scenario().topics[index].replicas) {
+        std::vector<int32_t> sequences;
+        Broker& broker = *cluster.machine(id).broker();
+        broker.shard().post([&] { sequences = sequences_on(broker, producer.topic()); });
+        cluster.run_until(cluster.now() + kCheckIntervalMs);
+        if (sequences.size() != producer.acknowledged().size())
+            return StrCat("1: t", index, " has ", sequences.size(), " records on broker ", id,
+                          ", but acknowledged ", producer.acknowledged().size());
+        for (size_t i = 0; i < sequences.size(); ++i)
+            if (std::cmp_not_equal(sequences[i], i) ||
+                std::cmp_not_equal(producer.acknowledged()[i].offset, i))
+                return StrCat("2: record ", i, " of t", index, " is out of place on broker ", id);
+    }
+    return std::nullopt;
+}
+
+Violation check_leaders_stayed(Cluster& cluster) {
+    for (size_t i = 0; i < cluster.scenario().topics.size(); ++i)
+        if (cluster.row(i)->leader_epoch > 0)
+            return StrCat("5: the leader of t", i,
+                          " has changed, although all brokers fared alike");
+    return std::nullopt;
+}
+
+/// Invariant 6.
+Violation compare_outages(const Scenario& scenario, const std::vector<InstantMs>& with,
+                          const std::vector<InstantMs>& without) {
+    constexpr InstantMs margin_ms = 5000;
+    const Fault& first = scenario.faults.front();
+    for (size_t i = 0; i < with.size(); ++i) {
+        if (with[i] <= without[i] + without[i] / 4 + margin_ms) continue;
+        if (scenario.faults.size() > 1 || first.kind == Fault::lossy) unlucky_outages.apply();
+        else if (first.kind == Fault::cut && scenario.topics[i].replicas.size() == 1)
+            shorter_session.apply();
+        else
+            return StrCat("6: t", i, " was out for ", with[i], " ms, and without the defences for ",
+                          without[i]);
+        break;
+    }
+    return std::nullopt;
+}
+
+std::vector<InstantMs> outages_of(const Cluster& cluster, uint64_t& total_ms) {
+    std::vector<InstantMs> outages;
+    for (size_t i = 0; i < cluster.scenario().topics.size(); ++i) {
+        outages.push_back(cluster.outage_ms(i));
+        total_ms += static_cast<uint64_t>(outages.back());
+    }
+    return outages;
+}
+
+}  // namespace
+
+Violation run_and_check(Cluster& cluster, Defences defences) {
+    const Scenario& scenario = cluster.scenario();
+    ProgressCheck progress(cluster);
+    while (!is_in_full_strength(cluster)) {
+        cluster.run_until(cluster.now() + kCheckIntervalMs);
+        if (defences == Defences::on)
+            if (auto violation = progress.check()) return violation;
+        if (cluster.now() > scenario.faults_end_ms() + kRejoinMs)
+            return "4: not all replicas have rejoined";
+    }
+    cluster.stop_producing();
+    cluster.run_until(cluster.now() + 5000);
+    for (size_t i = 0; i < scenario.topics.size(); ++i)
+        if (auto violation = check_logs(cluster, i)) return violation;
+    if (defences == Defences::on && scenario.is_shared_by_all) return check_leaders_stayed(cluster);
+    return std::nullopt;
+}
+
+Violation run_seed(uint64_t seed, bool trace, Totals& totals) {
+    Scenario scenario = draw_scenario(seed);
+    std::map<Defences, std::vector<InstantMs>> outages;
+    for (const Defences defences : {Defences::on, Defences::off}) {
+        const bool is_on = defences == Defences::on;
+        if (trace) std::printf("with the defences %s\n", is_on ? "on" : "off");
+        Cluster cluster(scenario, defences, seed, trace);
+        if (const auto violation = run_and_check(cluster, defences))
+            return StrCat(*violation, is_on ? "" : " (defences off)", "; ",
+                          describe(cluster.scenario()));
+        scenario = cluster.scenario();  // the second run hits the same machines
+        outages[defences] =
+            outages_of(cluster, is_on ? totals.outage_ms : totals.outage_without_defences_ms);
+        totals.simulated_ms += static_cast<uint64_t>(cluster.now());
+        for (size_t i = 0; i < scenario.topics.size(); ++i)
+            totals.acknowledged += cluster.producer(i).acknowledged().size();
+    }
+    totals.faults += scenario.faults.size();
+    const auto violation = compare_outages(scenario, outages[Defences::on], outages[Defences::off]);
+    return violation ? Violation(StrCat(*violation, "; ", describe(scenario))) : std::nullopt;
+}
+
+}  // namespace cluster_sim
