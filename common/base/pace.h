@@ -30,10 +30,11 @@ class Pace {
     void reached(int64_t position, int64_t min_delay, int64_t now) {
         if (!write_ || position < write_->position) return;
         const int64_t last = lateness(min_delay, now);
+        // Peers that were slow too show that the delays so far may not be this replica's fault.
         if (last > 0) record_.add_late(last);
+        else if (write_->peers_took >= min_delay) record_ = {};
         else record_.add_timely(now - reached_at_);
-        if (last > 0) max_peer_delay_ = max_peer_delay();
-        else if (record_.sum() == 0) max_peer_delay_ = 0;
+        max_peer_delay_ = record_.sum() > 0 ? max_peer_delay() : 0;
         reached_at_ = now;
         write_.reset();
     }

@@ -1,6 +1,7 @@
 #include "controller/decisions/liveness.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace controller {
 
@@ -17,6 +18,7 @@ void Sessions::begin(InstantMs now, const std::optional<Silent>& before) {
     sessions_.clear();
     last_call_ = now;
     began_ = running_;
+    has_lost_majority_ = false;
     majority_silent_at_ = all_silent_at_ = std::nullopt;
     silent_ = before ? before->id : metadata::kNoBroker;
     silent_ms_ =
@@ -83,8 +85,10 @@ void Sessions::note_shared_silence(const metadata::Image& image) {
 bool Sessions::alive(const metadata::Image& image, BrokerId id, InstantMs now) {
     const metadata::Broker* broker = image.broker(id);
     if (!broker) return false;
-    const bool known = find({id, broker->epoch}) != nullptr;
-    return (known || !broker->fenced) && end_of(*broker) > running(now);
+    const Session* session = find({id, broker->epoch});
+    if (session ? session->lost : broker->fenced) return false;
+    // Shared silence is no excuse here: after a restart of all brokers none could register.
+    return silence(*broker, now) < options_.session_ms;
 }
 
 std::vector<Sessions::Broker> Sessions::expired(const metadata::Image& image, InstantMs now) {
@@ -96,6 +100,16 @@ std::vector<Sessions::Broker> Sessions::expired(const metadata::Image& image, In
         if ((!broker->fenced || broker->starting) && end_of(*broker) <= at)
             out.push_back({id, broker->epoch});
     return out;
+}
+
+bool Sessions::take_lost_majority(const metadata::Image& image, InstantMs now) {
+    size_t in_service = 0, lost = 0;
+    for (const auto& [id, broker] : image.brokers()) {
+        if (broker->fenced) continue;
+        ++in_service;
+        if (find({id, broker->epoch}) && silence(*broker, now) >= options_.session_ms) ++lost;
+    }
+    return lost >= 2 && 2 * lost > in_service && !std::exchange(has_lost_majority_, true);
 }
 
 InstantMs Sessions::silence(const metadata::Broker& broker, InstantMs now) {

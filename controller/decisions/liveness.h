@@ -61,6 +61,9 @@ class Sessions {
     /// The brokers to be fenced: not fenced or starting, and their session is over. By id.
     std::vector<Broker> expired(const metadata::Image&, base::InstantMs now);
 
+    /// Whether this controller has heard the majority of the brokers, and then lost them for a
+    /// whole session. Another controller may still reach them. True only once after begin().
+    bool take_lost_majority(const metadata::Image&, base::InstantMs now);
     /// For how long nothing was heard of it, of the time in which this controller could have.
     base::InstantMs silence(const metadata::Broker&, base::InstantMs now);
 
@@ -93,6 +96,7 @@ class Sessions {
     base::InstantMs silent_ms_ = 0;  // when it began
     /// When the majority of the brokers, and when all of them, were last silent; of running().
     std::optional<base::InstantMs> majority_silent_at_, all_silent_at_;
+    bool has_lost_majority_ = false;
 };
 
 }  // namespace controller

@@ -53,9 +53,22 @@ TEST_F(Liveness, AMajorityThatFallsSilentTogetherHasThreeSessions) {
 
 TEST_F(Liveness, WhileAllAreSilentNoSessionEndsAndEachHasAWholeOneAfterwards) {
     EXPECT_TRUE(pass(600'000).empty());
+    EXPECT_FALSE(sessions.alive(image(), k0, now)) << "a new process may register";
     beating = {k0, k1};
     EXPECT_TRUE(pass(2900).empty());
     EXPECT_EQ(pass(100), (std::vector<Broker>{{k2, 1}}));
+}
+
+TEST_F(Liveness, OnlyAMajorityThatThisControllerHasHeardCanBeLost) {
+    pass(5000);
+    EXPECT_FALSE(sessions.take_lost_majority(image(), now));
+    for (auto id : {k0, k1, k2}) sessions.heard({id, 1}, 1, now);
+    beating = {k0};
+    pass(2900);
+    EXPECT_FALSE(sessions.take_lost_majority(image(), now));
+    pass(100);
+    EXPECT_TRUE(sessions.take_lost_majority(image(), now));
+    EXPECT_FALSE(sessions.take_lost_majority(image(), now));
 }
 
 TEST_F(Liveness, ANewControllerGivesEverybodyAWholeSession) {

@@ -207,6 +207,8 @@ void Service::Core::look_after() {
     step_voters();
     begin_deciding();
     if (!active()) return;
+    if (sessions_.take_lost_majority(*head_, options_.now())) hand_over_for_lost_brokers();
+    if (!active()) return;
     judge_.tick(*head_, sessions_, options_.now());
     for (const auto& broker : sessions_.expired(*head_, options_.now())) {
         if (!active()) return;
@@ -220,6 +222,17 @@ void Service::Core::look_after() {
     if (!active()) return;
     if (auto records = add_internal_replicas(state()); !records.empty())
         take(std::move(records), [](const Error&, int64_t) {});
+}
+
+void Service::Core::hand_over_for_lost_brokers() {
+    const auto voters = quorum_->raft().configuration().voters;
+    for (const auto& [voter, address] : voters) {
+        if (voter == self_ || quorum_->transfer(voter)) continue;
+        return spdlog::warn(
+            "[controller {}] the majority of the brokers has fallen silent, handing over to "
+            "controller {}",
+            self_.id, voter.id);
+    }
 }
 
 Balancing& Service::Core::balancing() {

@@ -129,6 +129,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     /// Sessions that are over, voters to be made, leaders to be changed: every 100 ms while active.
     void look_after();
     void step_voters();
+    void hand_over_for_lost_brokers();
     void make_first_users();
     /// Members that joined, were promoted or went, by the newest committed configuration.
     void log_members();

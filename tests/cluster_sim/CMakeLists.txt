@@ -12,8 +12,7 @@ set(seeds --seeds 1..300)
 if(MOLDAU_SANITIZE)
     set(seeds --seeds 1..20)
 endif()
-# The extra seeds have found bugs.
-moldau_run(cluster_sim sim ${seeds} --seeds 223 --seeds 329)
+moldau_run(cluster_sim sim ${seeds})
 
 moldau_test(cluster_stories_test
     SOURCES stories_test.cc

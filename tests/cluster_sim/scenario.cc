@@ -82,6 +82,15 @@ Fault draw_shared_fault(World& world, const Scenario& scenario) {
     return draw_fault(world, kinds[world.draw() % kinds.size()], ids(0, scenario.machines()));
 }
 
+/// Both last long enough for invariant 3, whose bound grows with the time of a sync.
+std::vector<Fault> draw_election_on_slow_disks(World& world, const Scenario& scenario) {
+    return {{Fault::slow_disk, draw_targets(world, scenario), 0, 70'000, between(world, 400, 1000)},
+            {world.chance(50) ? Fault::crash : Fault::power_loss,
+             {Fault::kActiveController},
+             between(world, 1000, 10'000),
+             60'000}};
+}
+
 }  // namespace
 
 std::string describe(const Fault& fault) {
@@ -121,6 +130,10 @@ Scenario draw_scenario(uint64_t seed) {
     out.is_shared_by_all = world.chance(15);
     if (out.is_shared_by_all) {
         out.faults = {draw_shared_fault(world, out)};
+        return out;
+    }
+    if (world.chance(8)) {
+        out.faults = draw_election_on_slow_disks(world, out);
         return out;
     }
     for (int64_t left = between(world, 1, 3); left > 0; --left) {

@@ -73,6 +73,12 @@ TEST_P(Story, SharedStorageServesRightAfterEachStall) {
         EXPECT_LT(longest_wait_ms(stall + 4500, stall + 11'000), 500) << stall;
 }
 
+/// After 30 s the leaders ask for smaller ISRs, and the controller can't commit that.
+TEST_P(Story, TheControllerDoesNotFenceItsOwnBrokerDuringALongStall) {
+    begin({.faults = {{Fault::hung_syncs, {0, 1, 2}, 0, 40'000}}, .is_shared_by_all = true});
+    EXPECT_LT(longest_wait_ms(40'000, 45'000), 2000);
+}
+
 TEST_P(Story, ABrokerThatHasRecoveredReturnsWhenItIsNeeded) {
     begin({.faults = {{Fault::hung_syncs, {2}, 0, 40'000, 0, 4500, 7000},
                       {Fault::crash, {1}, 41'000, 20'000}}});
@@ -144,6 +150,13 @@ TEST_P(Story, NothingMovesWhileTheControllerIsCutFromAllBrokers) {
            .faults = {{Fault::cut, {3}, 0, 4000}, {Fault::cut, {3}, 10'000, 60'000}},
            .is_shared_by_all = true});
     EXPECT_LT(longest_wait_ms(0, 75'000), 100);
+}
+
+TEST_P(Story, AControllerThatIsCutFromTheBrokersHandsOver) {
+    begin({.voters = {3, 4, 5},
+           .faults = {{Fault::cut, {kController}, 0, 40'000, 0, 0, 0, {0, 1, 2}},
+                      {Fault::crash, {0}, 10'000, 30'000}}});
+    EXPECT_LT(longest_wait_ms(0, 30'000), 1000);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Story, testing::Range<uint64_t>(1, 6));

@@ -7,8 +7,8 @@ namespace replica::sim {
 
 namespace {
 
-/// A session timeout plus a few round trips.
-constexpr InstantMs kToRecover = 700;
+/// Three session timeouts, as the majority is silent at first, plus a few round trips.
+constexpr InstantMs kToRecover = 1'300;
 constexpr InstantMs kToCatchUp = 5'000;
 
 }  // namespace
