@@ -48,7 +48,10 @@ declare -A lab_name=(
     [ThreeAtOnce]=three-at-once [SlowNetwork]=slow-network [Imitations]=imitations [Resize]=resize
     [BrokerGone]=broker-gone [WrongRetention]=wrong-retention [WriteCaching]=write-caching
     [StartClockAhead]=start-clock-ahead [Unregister]=unregister [UnregisterTwo]=unregister-two
-    [LowerMinIsr]=lower-min-isr [RunbookSteps]=runbook-steps)
+    [LowerMinIsr]=lower-min-isr [RunbookSteps]=runbook-steps [RepeatedPause]=repeated-pause
+    [FlappingLink]=flapping-link [StallAllDisks]=stall-all-disks [PauseAll]=pause-all [CutAll]=cut-all
+    [DropLargePackets]=drop-large-packets [ThinLink]=thin-link [SlowVoterElection]=slow-voter-election
+    [SlowDisksElection]=slow-disks-election)
 
 minutes=5 faults=random acks=all churn=1 transactions=1 imitations=1 all_groups=1 report=build/chaos
 with=() more=()

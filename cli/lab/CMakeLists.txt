@@ -34,11 +34,11 @@ moldau_library(lab
         faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
         faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
         faults/platform.cc faults/shim_time.cc faults/silence.cc faults/target.cc faults/linked_clusters.cc
-        faults/local_mistakes.cc faults/subprocess.cc faults/local_bucket.cc
+        faults/local_mistakes.cc faults/subprocess.cc faults/local_bucket.cc faults/fault_log.cc
         live/live_view.cc live/picture.cc
         report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
         report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
-        report/write.cc
+        report/write.cc report/avoidable_outage.cc
         run/conductor.cc run/healing.cc run/judge.cc run/machine_monitor.cc run/recorder.cc run/replicas.cc
         run/resizing.cc run/results.cc run/runner.cc run/setup.cc run/target_selection.cc run/temporary_folder.cc
         run/bucket_steps.cc
@@ -65,7 +65,7 @@ moldau_test(lab_test
 
 moldau_test(lab_report_test
     SOURCES
-        report/outages_test.cc report/report_test.cc scenario/scenario_test.cc
+        report/avoidable_outage_test.cc report/outages_test.cc report/report_test.cc scenario/scenario_test.cc
     DEPS lab)
 
 moldau_test(lab_run_test
@@ -73,7 +73,7 @@ moldau_test(lab_run_test
         cluster/leaders_test.cc cluster/reassignment_test.cc cluster/risks_test.cc faults/damage_test.cc
         faults/manual_step_test.cc faults/platform_test.cc faults/silence_test.cc live/picture_test.cc
         load/tally_test.cc run/judge_test.cc run/machine_monitor_test.cc run/results_test.cc run/setup_test.cc
-        cluster/placement_test.cc scenario/random_scenario_test.cc
+        cluster/placement_test.cc faults/fault_log_test.cc scenario/random_scenario_test.cc
     DEPS lab)
 
 # Not linked to lab_load, for which the thread sanitizer would have to compile all of the CLI.

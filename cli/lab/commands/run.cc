@@ -7,6 +7,7 @@
 #include "cli/lab/cluster/controllers.h"
 #include "cli/lab/commands/lab.h"
 #include "cli/lab/faults/packets.h"
+#include "cli/lab/report/avoidable_outage.h"
 #include "cli/lab/report/json.h"
 #include "cli/lab/report/summary.h"
 #include "cli/lab/report/verdict.h"
@@ -150,6 +151,9 @@ struct RunCommand {
             std::printf("%s\n", headline(run).c_str());
             for (const RiskySetting& one : run.risky_settings)
                 std::printf("  cause   %s: %s\n", one.setting.c_str(), one.explanation.c_str());
+            std::printf("  outage  avoidable: %s (%s)\n",
+                        avoidable_total_text(run.avoidable_outage).c_str(),
+                        avoidable_detail_text(run.avoidable_outage).c_str());
             for (const Cause cause : {Cause::unknown, Cause::machine})
                 if (const std::string note = outages_text(run, cause); !note.empty())
                     std::printf("  note    %s\n", note.c_str());

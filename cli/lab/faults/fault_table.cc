@@ -24,6 +24,7 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
             break;
         case FaultAction::drop_requests:
         case FaultAction::drop_responses:
+        case FaultAction::drop_large_packets:
             request.action = FaultAction::free_network;
             break;
         case FaultAction::slow_network:
@@ -55,6 +56,10 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
             request.action = FaultAction::start;
     }
     return request;
+}
+
+bool drops_packets(FaultAction action) {
+    return action >= FaultAction::drop_requests && action <= FaultAction::drop_large_packets;
 }
 
 bool needs_replicas(Verb verb) {

@@ -9,6 +9,8 @@ namespace lab {
 /// The request that undoes this one, or nullopt if the cluster recovers without help.
 std::optional<ActionRequest> inverse_of(ActionRequest);
 
+bool drops_packets(FaultAction);
+
 /// Whether the other replicas must have all acknowledged records before the fault is injected.
 bool needs_replicas(Verb);
 

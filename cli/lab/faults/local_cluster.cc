@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "absl/strings/str_replace.h"
+#include "cli/lab/faults/fault_table.h"
 #include "cli/lab/shims/power_loss.h"
 #include "cli/local/faults.h"
 #include "cli/local/port_claim.h"
@@ -216,9 +217,7 @@ ShimTime LocalCluster::dns_delay(int32_t broker) const {
 }
 
 base::Status LocalCluster::check_supported(FaultAction action) const {
-    if (action == FaultAction::drop_requests || action == FaultAction::drop_responses ||
-        action == FaultAction::slow_network)
-        return Packets::can_drop();
+    if (drops_packets(action) || action == FaultAction::slow_network) return Packets::can_drop();
     const bool of_disks = (action >= FaultAction::slow_disk && action <= FaultAction::lose_power) ||
                           action == FaultAction::fill_metadata;
     if (!of_disks || setup_.disk_faults) return base::ok();
@@ -479,6 +478,7 @@ base::Status LocalCluster::dispatch(const ActionRequest& request) {
             return set_shim_time(request);
         case FaultAction::drop_requests:
         case FaultAction::drop_responses:
+        case FaultAction::drop_large_packets:
         case FaultAction::free_network:
             return drop_packets(request);
         case FaultAction::large_requests:

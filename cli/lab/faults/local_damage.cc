@@ -14,6 +14,7 @@
 #include "cli/cluster/survey.h"
 #include "cli/lab/faults/bulk.h"
 #include "cli/lab/faults/damage.h"
+#include "cli/lab/faults/fault_table.h"
 #include "cli/lab/faults/large_requests.h"
 #include "cli/lab/faults/local_cluster.h"
 #include "cli/lab/shims/power_loss.h"
@@ -55,7 +56,7 @@ size_t LocalCluster::count_in_log(int32_t broker, std::string_view what) const {
 std::optional<bool> LocalCluster::has_hit_fault(FaultAction action, int32_t broker) const {
     if (action == FaultAction::move_clock) return clock_offset(broker).was_applied();
     if (action == FaultAction::slow_dns) return dns_delay(broker).was_applied();
-    if (action == FaultAction::drop_requests || action == FaultAction::drop_responses)
+    if (drops_packets(action))
         return packets().were_dropped(member(broker).settings.controller_port);
     if (action == FaultAction::misconfigure) return is_named_as_misconfigured(broker);
     if (action == FaultAction::disconnect_bucket)
@@ -139,12 +140,14 @@ base::Status LocalCluster::change_metadata_until_hit(const ActionRequest& reques
 base::Status LocalCluster::drop_packets(const ActionRequest& request) const {
     for (const int32_t id : request.brokers) {
         const uint16_t port = member(id).settings.controller_port;
-        const Packets::Direction direction = request.action == FaultAction::drop_requests
-                                                 ? Packets::Direction::to
-                                                 : Packets::Direction::from;
-        RETURN_IF_ERROR(request.action == FaultAction::free_network
-                            ? packets().pass(port)
-                            : packets().drop(port, direction));
+        if (request.action == FaultAction::free_network) {
+            RETURN_IF_ERROR(packets().pass(port, request.bytes));
+            continue;
+        }
+        if (request.action != FaultAction::drop_responses)
+            RETURN_IF_ERROR(packets().drop(port, Packets::Direction::to, request.bytes));
+        if (request.action != FaultAction::drop_requests)
+            RETURN_IF_ERROR(packets().drop(port, Packets::Direction::from, request.bytes));
     }
     return base::ok();
 }
@@ -161,7 +164,7 @@ base::Status LocalCluster::throttle(const ActionRequest& request) const {
     if (request.action == FaultAction::free_bandwidth) return packets().unthrottle();
     std::vector<uint16_t> ports;
     for (const int32_t id : request.brokers) ports.push_back(member(id).settings.controller_port);
-    return packets().throttle(ports, request.megabytes);
+    return packets().throttle(ports, request.bytes);
 }
 
 base::Status LocalCluster::send_burst(const ActionRequest& request) {

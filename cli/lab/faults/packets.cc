@@ -49,11 +49,17 @@ bool has_only_loopback() {
     return alone;
 }
 
-std::vector<std::string> rule(const char* change, uint16_t port, Packets::Direction direction) {
+std::vector<std::string> rule(const char* change, uint16_t port, Packets::Direction direction,
+                              int max_bytes) {
     const bool to = direction == Packets::Direction::to;
-    const char* const chain = to ? "INPUT" : "OUTPUT";
+    // TCP notices a drop on output, but it must not notice that a large packet is lost on its way.
+    const char* const chain = to || max_bytes > 0 ? "INPUT" : "OUTPUT";
     const char* const match = to ? "--dport" : "--sport";
-    return {change, chain, "-p", "tcp", match, std::to_string(port), "-j", "DROP"};
+    std::vector<std::string> out{change, chain, "-p", "tcp", match, std::to_string(port)};
+    if (max_bytes > 0)
+        out.insert(out.end(), {"-m", "length", "!", "--length", "0:" + std::to_string(max_bytes)});
+    out.insert(out.end(), {"-j", "DROP"});
+    return out;
 }
 
 }  // namespace
@@ -66,38 +72,39 @@ base::Status Packets::can_drop() {
         "--net sh -c 'ip link set lo up && moldau lab run ...'");
 }
 
-base::Status Packets::drop(uint16_t port, Direction direction) const {
+base::Status Packets::drop(uint16_t port, Direction direction, int max_bytes) const {
     RETURN_IF_ERROR(can_drop());
-    return iptables(log_path_, rule("-A", port, direction)).status();
+    return iptables(log_path_, rule("-A", port, direction, max_bytes)).status();
 }
 
 bool Packets::were_dropped(uint16_t port) const {
     const auto listed = iptables(log_path_, {"-nvxL"});
     std::istringstream lines(listed.value_or(""));
-    // A rule's line ends with dpt:PORT or spt:PORT.
-    const std::string of_port = "pt:" + std::to_string(port);
+    // A rule's line contains dpt:PORT or spt:PORT.
+    const std::string of_port = "pt:" + std::to_string(port) + " ";
     for (std::string line; std::getline(lines, line);) {
-        line.erase(line.find_last_not_of(' ') + 1);
+        line += ' ';
         // The number of packets comes first.
-        if (line.ends_with(of_port) && std::strtoull(line.c_str(), nullptr, 10) > 0) return true;
+        if (line.find(of_port) != std::string::npos && std::strtoull(line.c_str(), nullptr, 10) > 0)
+            return true;
     }
     return false;
 }
 
-base::Status Packets::pass(uint16_t port) const {
+base::Status Packets::pass(uint16_t port, int max_bytes) const {
     RETURN_IF_ERROR(can_drop());
     for (const Direction direction : {Direction::to, Direction::from})
-        while (iptables(log_path_, rule("-D", port, direction)).ok())
+        while (iptables(log_path_, rule("-D", port, direction, max_bytes)).ok())
             continue;  // until no rule is left
     return base::ok();
 }
 
-base::Status Packets::throttle(const std::vector<uint16_t>& ports, int megabytes_per_second) const {
+base::Status Packets::throttle(const std::vector<uint16_t>& ports, int bytes_per_second) const {
     RETURN_IF_ERROR(can_drop());
     std::vector<std::string> commands{
         "qdisc add dev lo root handle 1: htb",
         "class add dev lo parent 1: classid 1:1 htb quantum 65536 rate " +
-            std::to_string(megabytes_per_second) + "mbps",
+            std::to_string(bytes_per_second) + "bps",
         // Large enough to drop nothing: a loss stalls one connection, so its follower is slower
         // than the others. The delay stays short, because TCP queues few packets per socket.
         "qdisc add dev lo parent 1:1 bfifo limit 64mb"};

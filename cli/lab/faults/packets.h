@@ -19,14 +19,15 @@ class Packets {
     static base::Status can_drop();
 
     enum class Direction : uint8_t { to, from };
-    base::Status drop(uint16_t port, Direction direction) const;
+    /// Drops the packets that are longer than `max_bytes`, including their headers; with 0, all.
+    base::Status drop(uint16_t port, Direction direction, int max_bytes) const;
     /// Whether any packet of that port was dropped since drop().
     bool were_dropped(uint16_t port) const;
-    /// Removes all drop rules of that port.
-    base::Status pass(uint16_t port) const;
+    /// Removes all drop rules of that port and size.
+    base::Status pass(uint16_t port, int max_bytes) const;
 
     /// Limits all traffic from and to these ports together.
-    base::Status throttle(const std::vector<uint16_t>& ports, int megabytes_per_second) const;
+    base::Status throttle(const std::vector<uint16_t>& ports, int bytes_per_second) const;
     /// Whether any packet was delayed since throttle().
     bool were_delayed() const;
     base::Status unthrottle() const;

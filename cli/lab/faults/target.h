@@ -27,7 +27,8 @@ struct ActionRequest {
     std::string topic{};
     /// Whether the effect is visible to clients yet. Empty if it never will be.
     std::function<bool()> is_observed{};
-    int megabytes = 0;  // the size of a bulk, or the rate per second of a slow network
+    int megabytes = 0;  // the size of a bulk
+    int bytes = 0;  // per second on a slow network, or the size of the largest packet that passes
     Damage damage = Damage::flip_tail;
     std::string option{};  // key=value
     /// Receives a description of any random choice that was made, or a command's response. May be

@@ -23,7 +23,7 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Cause, {{Cause::unknown, "unknown"},
                                      {Cause::start_up, "start_up"}})
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Step, kind, text, detail, brokers, from, until,
                                                 healed, back)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Leadership, at, leader, epoch, isr)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Leadership, at, leader, epoch, isr, replicas)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Outage, from, seconds, cause)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PartitionRun, name, sent, acknowledged, refused,
                                                 in_doubt, read, min_isr, replicas, leaderships,
@@ -40,6 +40,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Violation, anomaly, meaning, par
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ExpectationResult, text, measured, met)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(BrokerRun, id, address, rack)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Interval, from, until)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(BrokerFault, broker, from, until)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(AvoidableOutage, seconds, longest_seconds,
+                                                longest_from, longest_partition)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Machine, cores, cpu_busy, saturated, frozen)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Setup, acks, rate, client, topic_configs)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RiskySetting, setting, explanation)
@@ -50,7 +53,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Run, scenario, text, command, cl
                                                 latencies, slice_seconds, whole, faults,
                                                 expectations, anomalies, anomaly_count, lost,
                                                 committed, placement, setup, machine,
-                                                risky_settings, not_copied, clients, restored)
+                                                risky_settings, not_copied, clients, restored,
+                                                voters, broker_faults, avoidable_outage)
 
 std::string run_json(const Run& run) {
     return nlohmann::json(run).dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";

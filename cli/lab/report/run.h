@@ -29,6 +29,7 @@ struct Leadership {
     int32_t leader = -1;  // -1: none
     int32_t epoch = -1;
     std::vector<int32_t> isr;
+    std::vector<int32_t> replicas{};  // empty: those of the partition
 };
 
 /// The cause of an outage, as attribute_outages() infers it.
@@ -109,6 +110,23 @@ struct Interval {
     double from = 0, until = 0;
 };
 
+/// A period in which the lab kept a broker down, paused, cut off or otherwise impaired.
+struct BrokerFault {
+    int32_t broker = -1;
+    double from = 0, until = -1;
+
+    bool operator==(const BrokerFault&) const = default;
+};
+
+/// The time in which a partition acknowledged nothing, although a majority of the voters and
+/// min.insync.replicas of its replicas were free of faults. -1: unknown.
+struct AvoidableOutage {
+    double seconds = -1;          // in which that was true of at least one partition
+    double longest_seconds = -1;  // without a break, of one partition
+    double longest_from = -1;
+    std::string longest_partition{};
+};
+
 /// The machine that the lab, its clients and any local brokers ran on.
 struct Machine {
     uint32_t cores = 0;
@@ -156,6 +174,10 @@ struct Run {
     Verdict verdict = Verdict::invalid;
     std::string why;  // one sentence
     std::vector<BrokerRun> brokers;
+    /// Both are empty unless the lab started the cluster.
+    std::vector<int32_t> voters;
+    std::vector<BrokerFault> broker_faults;
+    AvoidableOutage avoidable_outage;
     std::vector<Step> steps;
     std::vector<PartitionRun> partitions;
     std::vector<ClientRun> clients;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/lab/report/avoidable_outage.h"
 #include "cli/lab/report/numbers.h"
 #include "cli/lab/report/outages.h"
 #include "cli/lab/report/summary.h"
@@ -168,6 +169,8 @@ Html verdict_section(const Run& run) {
                               run.restored ? "lost since the backup" : "lost in the failover",
                               run.not_copied > 0 ? "warn" : "good");
     numbers += outage_number(run);
+    numbers += key_number("Avoidable outage", avoidable_total_text(run.avoidable_outage),
+                          avoidable_detail_text(run.avoidable_outage));
     numbers += key_number("Latency, p99", latency_text(run.whole.p99_ms),
                           "longest " + latency_text(run.whole.max_ms));
     numbers += recovery_number(run);

@@ -10,8 +10,8 @@
 namespace lab {
 
 base::Status Conductor::back_up_cluster() {
-    RETURN_IF_ERROR(target_.execute(
-        {.action = FaultAction::back_up_cluster, .topic = load_.options.topics.front()}));
+    RETURN_IF_ERROR(
+        perform({.action = FaultAction::back_up_cluster, .topic = load_.options.topics.front()}));
     screen_.note("took a backup");
     return base::ok();
 }

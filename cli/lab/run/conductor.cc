@@ -11,6 +11,7 @@
 #include "cli/lab/faults/fault_table.h"
 #include "cli/lab/report/numbers.h"
 #include "cli/terminal/output.h"
+#include "common/base/check.h"
 
 namespace lab {
 namespace {
@@ -79,7 +80,7 @@ base::Status Conductor::recover(base::Status status) {
         if (status.ok() || absl::IsCancelled(healed)) status = healed;
         if (absl::IsCancelled(status)) return status;
     }
-    const base::Status recovered = wait_in_sync(recovery_timeout_seconds);
+    const base::Status recovered = wait_in_sync(in_sync_timeout_seconds);
     if (!recovered.ok() && failed_.empty()) failed_ = "wait until in sync";
     return status.ok() || absl::IsCancelled(recovered) ? recovered : status;
 }
@@ -160,6 +161,7 @@ base::Status Conductor::wait_until(base::Function<bool()> reached, double second
     while (!reached()) {
         if (must_be_led)
             leaderless_.observe(recorder_.now(), watch_.now(), healthy_brokers(), voters());
+        if (all_in_sync(watch_.now())) fault_log_.on_in_sync(recorder_.now());
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
         if (left.count() <= 0)
             return absl::DeadlineExceededError(what + " after " +
@@ -179,6 +181,7 @@ base::Status Conductor::wait_in_sync(double seconds) {
     };
     base::Status waited = wait_until(settled, seconds, "not all replicas are in sync");
     if (!failed.ok()) return failed;
+    if (waited.ok()) fault_log_.on_in_sync(recorder_.now());
     // The cause may be a topic that is not the lab's.
     const std::string reason = target_.unsettled();
     if (!absl::IsDeadlineExceeded(waited) || reason.empty()) return waited;
@@ -213,19 +216,25 @@ base::Status Conductor::wait_for_progress(double seconds) {
     return wait_until(moved, seconds, "not every partition acknowledges, or nothing is committed");
 }
 
+base::Status Conductor::perform(const ActionRequest& request) {
+    fault_log_.on_action(request, recorder_.now());
+    return target_.execute(request);
+}
+
 base::Status Conductor::inject(const Instruction& line) {
     recorder_.expect_fault();
     Step& step = steps_.back();
     ASSIGN_OR_RETURN(step.brokers, find(line.selector));
     // A broker that is down can't get in sync.
     if (needs_replicas(line.verb) && !are_down(step.brokers))
-        RETURN_IF_ERROR(wait_in_sync(recovery_timeout_seconds));
+        RETURN_IF_ERROR(wait_in_sync(in_sync_timeout_seconds));
     leaderless_.reset();
     const VerbInfo& info = verb_info(line.verb);
     const int64_t since_ns = monotonic_ns();
     ActiveFault active{{info.action, step.brokers}, steps_.size() - 1, watch_.now(), since_ns};
     active.request.seconds = line.verb == Verb::clock_behind ? -line.seconds : line.seconds;
     active.request.megabytes = line.megabytes;
+    active.request.bytes = line.bytes;
     active.request.damage = line.damage;
     active.request.option = line.option;
     active.request.on_detail = [this, at = active.step](const std::string& what) {
@@ -240,17 +249,16 @@ base::Status Conductor::inject(const Instruction& line) {
     if (line.verb == Verb::lose_power && !scenario_.acks_all) active.request.seconds = 1.5;
     step.detail = describe(step.brokers);
     last_ = step.brokers;
-    const bool is_timed_pause = is_pause(line.verb) && line.seconds > 0;
     if (line.verb == Verb::restart) return restart(step.brokers);
     if (is_runbook_step(line.verb)) return run_runbook_step(info, active.request);
-    if (line.verb == Verb::reassign || is_timed_pause) {
+    if (line.verb == Verb::reassign || line.rhythm.fault_seconds > 0) {
         base::Status done =
-            line.verb == Verb::reassign ? reassign(step.brokers) : pause(info, active.request);
+            line.verb == Verb::reassign ? reassign(step.brokers) : inject_timed(line, active);
         steps_.back().healed = recorder_.now();
         return done;
     }
     active.request.is_observed = [this, injected = active] { return is_visible(injected); };
-    base::Status done = target_.execute(active.request);
+    base::Status done = perform(active.request);
     // An injection that was interrupted, or failed halfway, is undone as well.
     active.done = done.ok();
     if (line.verb == Verb::lose_power) mark_over(FaultAction::free_disk, step.brokers);
@@ -266,27 +274,37 @@ base::Status Conductor::restart(const std::vector<int32_t>& brokers) {
         const std::string detail = describe({one});
         // The fault is active until the broker is back, so that a signal does not leave it stopped.
         active_.push_back({{FaultAction::stop, {one}}, steps_.size() - 1, {}});
-        RETURN_IF_ERROR(target_.execute({FaultAction::stop, {one}}));
+        RETURN_IF_ERROR(perform({FaultAction::stop, {one}}));
         const double began = recorder_.now();
-        RETURN_IF_ERROR(target_.execute({FaultAction::start, {one}}));
+        RETURN_IF_ERROR(perform({FaultAction::start, {one}}));
         active_.pop_back();
         record_start(steps_.back(), began);
         screen_.note("restarted " + detail);
-        RETURN_IF_ERROR(wait_in_sync(recovery_timeout_seconds));
+        RETURN_IF_ERROR(wait_in_sync(in_sync_timeout_seconds));
     }
     return base::ok();
 }
 
-/// A pause shorter than a session, which must not cause any incorrect response.
-base::Status Conductor::pause(const VerbInfo& info, const ActionRequest& request) {
-    // The fault is active until the brokers resume, so that a signal does not leave them paused.
-    active_.push_back({request, steps_.size() - 1, {}});
-    RETURN_IF_ERROR(target_.execute(request));
-    screen_.note(info.past_tense + ("broker " + cli::joined(request.brokers)));
-    RETURN_IF_ERROR(wait(request.seconds));
-    RETURN_IF_ERROR(target_.execute({FaultAction::resume, request.brokers}));
-    active_.pop_back();
-    return base::ok();
+/// Injects and undoes the fault once in each round, always on the same brokers.
+base::Status Conductor::inject_timed(const Instruction& line, const ActiveFault& fault) {
+    const Rhythm& rhythm = line.rhythm;
+    const std::optional<ActionRequest> back = inverse_of(fault.request);
+    CHECK(back.has_value());  // see can_be_timed()
+    // A cluster may ride out a short pause or cut without any sign.
+    bool is_verified = is_pause(line.verb) || line.verb == Verb::cut;
+    const double began = recorder_.now();
+    for (int round = 0; round < rhythm.rounds; ++round) {
+        RETURN_IF_ERROR(wait(began + round * rhythm.period_seconds - recorder_.now()));
+        // The fault is active until it is undone, so that a signal does not leave it behind.
+        active_.push_back(fault);
+        RETURN_IF_ERROR(perform(fault.request));
+        if (round == 0) screen_.note(verb_info(line.verb).past_tense + steps_.back().detail);
+        RETURN_IF_ERROR(wait(rhythm.fault_seconds));
+        is_verified = is_verified || has_effect(fault);
+        RETURN_IF_ERROR(perform(*back));
+        active_.pop_back();
+    }
+    return is_verified ? base::ok() : base::precondition("`" + line.text + "` had no effect");
 }
 
 base::Status Conductor::run_runbook_step(const VerbInfo& info, const ActionRequest& request) {
@@ -295,7 +313,7 @@ base::Status Conductor::run_runbook_step(const VerbInfo& info, const ActionReque
     // With the default mode, the balancer would leave the moved partitions alone from now on.
     if (info.verb == Verb::decommission && runs_balancer())
         RETURN_IF_ERROR(set_balancer_mode("all"));
-    RETURN_IF_ERROR(target_.execute(request));
+    RETURN_IF_ERROR(perform(request));
     steps_.back().healed = recorder_.now();
     screen_.note(info.past_tense + steps_.back().detail);
     return base::ok();
@@ -305,7 +323,7 @@ base::Status Conductor::reassign(const std::vector<int32_t>& brokers) {
     if (!runs_balancer()) return move_away_and_back(brokers);
     // The balancer would undo the round trip while it is in progress.
     RETURN_IF_ERROR(set_balancer_mode("off"));
-    RETURN_IF_ERROR(wait_in_sync(recovery_timeout_seconds));
+    RETURN_IF_ERROR(wait_in_sync(in_sync_timeout_seconds));
     RETURN_IF_ERROR(move_away_and_back(brokers));
     // With the default mode, the partitions would never move to an added broker again.
     return set_balancer_mode("all");

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cli/lab/cluster/watch.h"
+#include "cli/lab/faults/fault_log.h"
 #include "cli/lab/faults/target.h"
 #include "cli/lab/run/recorder.h"
 #include "cli/lab/scenario/scenario.h"
@@ -44,11 +45,16 @@ class Conductor {
     const std::string& leaderless() const { return leaderless_.finding(); }
     /// At the end of a run without errors.
     const Placement& placement() const { return placement_; }
+    std::vector<BrokerFault> broker_faults() const { return fault_log_.faults(); }
+    /// The brokers that the quorum depends on; all, in an external cluster.
+    std::vector<int32_t> voters() const;
 
   private:
     /// How long a fault, or its end, may take to become observable.
     static constexpr double effect_timeout_seconds = 60;
     static constexpr double recovery_timeout_seconds = 120;
+    /// A broker that was sick again and again stays out of the ISRs for up to five minutes.
+    static constexpr double in_sync_timeout_seconds = 300 + recovery_timeout_seconds;
 
     /// A fault that has not been healed yet.
     struct ActiveFault {
@@ -70,9 +76,11 @@ class Conductor {
     base::Status wait_until(base::Function<bool()> reached, double seconds,
                             const std::string& what);
 
+    /// Every action on the target goes through this, so that the fault log is complete.
+    base::Status perform(const ActionRequest&);
     base::Status inject(const Instruction&);
     base::Status restart(const std::vector<int32_t>& brokers);
-    base::Status pause(const VerbInfo&, const ActionRequest&);
+    base::Status inject_timed(const Instruction&, const ActiveFault&);
     base::Status run_runbook_step(const VerbInfo&, const ActionRequest&);
     base::Status reassign(const std::vector<int32_t>& brokers);
     base::Status move_away_and_back(const std::vector<int32_t>& brokers);
@@ -137,11 +145,10 @@ class Conductor {
     base::Result<std::vector<int32_t>> find(const BrokerSelector&);
     base::Result<std::vector<int32_t>> leader(const std::string& partition) const;
     base::Result<std::vector<int32_t>> controller() const;
+    base::Result<std::vector<int32_t>> other_voter() const;
     base::Result<cli::KafkaClient> connect() const;
     /// The brokers that are in the cluster now.
     std::vector<int32_t> all() const;
-    /// Those that the quorum depends on; all, in an external cluster.
-    std::vector<int32_t> voters() const;
     /// "broker 2, which led 3 partitions"
     std::string describe(const std::vector<int32_t>& brokers) const;
 
@@ -159,6 +166,7 @@ class Conductor {
     std::vector<ActiveFault> active_;
     std::vector<int32_t> last_;         // the brokers that the last fault hit
     std::optional<size_t> last_start_;  // index in steps(); unset by a heal
+    FaultLog fault_log_;
     LeaderlessTimer leaderless_;
     Placement placement_;
 };

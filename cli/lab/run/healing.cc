@@ -48,6 +48,7 @@ bool Conductor::has_effect(const ActiveFault& active) const {
         case FaultAction::misconfigure:
         case FaultAction::drop_requests:
         case FaultAction::drop_responses:
+        case FaultAction::drop_large_packets:
         case FaultAction::large_requests:
         case FaultAction::slow_network:
             return all_have_hit();
@@ -141,7 +142,7 @@ base::Status Conductor::start(const BrokerSelector& selector) {
     steps_.back().brokers = brokers;
     RETURN_IF_ERROR(wait_for_effects());
     const double began = recorder_.now();
-    RETURN_IF_ERROR(target_.execute({FaultAction::launch, brokers}));
+    RETURN_IF_ERROR(perform({FaultAction::launch, brokers}));
     mark_over(FaultAction::start, brokers);
     for (const ActiveFault& active : active_)
         if (Step& fault = steps_[active.step];
@@ -167,6 +168,7 @@ base::Status Conductor::replace_cluster(const char* detail) {
     RETURN_IF_ERROR(wait_for_effects());
     const double began = recorder_.now();
     RETURN_IF_ERROR(replace_cluster_());
+    fault_log_.on_replacement(all(), {began, recorder_.now()});
     for (const ActiveFault& active : std::exchange(active_, {}))
         record_start(steps_[active.step], began);
     leaderless_.reset();
@@ -204,7 +206,7 @@ base::Status Conductor::undo() {
     const auto execute = [&](const ActionRequest& request) {
         // After a signal, run() undoes the rest without waiting for the operator.
         if (absl::IsCancelled(status)) return false;
-        const base::Status done = target_.execute(request);
+        const base::Status done = perform(request);
         if (status.ok() || absl::IsCancelled(done)) status = done;
         return done.ok();
     };

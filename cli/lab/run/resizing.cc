@@ -60,7 +60,7 @@ base::Status Conductor::resize(const Instruction& line) {
 }
 
 base::Status Conductor::change_brokers(Verb verb, const std::vector<int32_t>& brokers) {
-    if (verb == Verb::add) return target_.execute({FaultAction::add, brokers});
+    if (verb == Verb::add) return perform({FaultAction::add, brokers});
     // A heal would start them again.
     const std::vector<int32_t> healthy = healthy_brokers();
     for (const int32_t id : brokers)
@@ -82,14 +82,14 @@ base::Status Conductor::begin_removing(const std::vector<int32_t>& brokers) {
 base::Status Conductor::remove(const std::vector<int32_t>& brokers) {
     RETURN_IF_ERROR(wait_for_balancer(are_in_states(brokers, {"left"}), emptying_timeout_seconds,
                                       "not all of them are empty"));
-    RETURN_IF_ERROR(target_.execute({FaultAction::remove, brokers}));
+    RETURN_IF_ERROR(perform({FaultAction::remove, brokers}));
     return wait_for_balancer(are_in_states(brokers, {""}), recovery_timeout_seconds,
                              "not all of them are unregistered");
 }
 
 base::Status Conductor::destroy(const std::vector<int32_t>& brokers) {
-    RETURN_IF_ERROR(wait_in_sync(recovery_timeout_seconds));
-    RETURN_IF_ERROR(target_.execute({FaultAction::destroy, brokers}));
+    RETURN_IF_ERROR(wait_in_sync(in_sync_timeout_seconds));
+    RETURN_IF_ERROR(perform({FaultAction::destroy, brokers}));
     return wait_until([&] { return are_out(brokers, watch_.now()); }, effect_timeout_seconds,
                       "a destroyed broker is still in an ISR");
 }
@@ -157,7 +157,7 @@ base::Status Conductor::finish() {
     if (!runs_balancer()) return base::ok();
     base::Status status =
         send_request([](cli::KafkaClient& client) { return cli::enable_balancer(client, false); });
-    if (status.ok()) status = wait_in_sync(recovery_timeout_seconds);
+    if (status.ok()) status = wait_in_sync(in_sync_timeout_seconds);
     if (!status.ok()) failed_ = "wait until the last moves have ended";
     return status;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/lab/report/avoidable_outage.h"
 #include "cli/lab/report/outages.h"
 #include "cli/lab/report/summary.h"
 
@@ -25,6 +26,7 @@ class ResultsBuilder {
         for (const Recorder::Slice& one : observations_.slices)
             run_.latencies.push_back(row(one.from, one.until, one.latencies, one.failed));
         attribute_outages(run_);
+        run_.avoidable_outage = avoidable_outage(run_);
         for (const Step& one : run_.steps)
             if (one.kind == Step::Kind::fault) run_.faults.push_back(impact_of(one));
         write_anomalies();
@@ -64,7 +66,7 @@ class ResultsBuilder {
             // Of the changes before the load began, only the last one counts.
             if (at == 0) out.leaderships.clear();
             out.leaderships.push_back(
-                {at, change.state.leader, change.state.epoch, change.state.in_sync});
+                {at, change.state.leader, change.state.epoch, change.state.in_sync, out.replicas});
         }
         if (!out.leaderships.empty()) out.leaderships.front().at = 0;
         for (const Gap& gap : seen.gaps)

@@ -22,7 +22,8 @@ struct Observations {
 };
 
 /// Fills in the partitions, latencies, fault impacts and anomalies of `run` from the observations
-/// and the checker's report. Its steps, duration, setup and machine must already be set.
+/// and the checker's report. Its steps, duration, setup, machine, voters and broker faults must
+/// already be set.
 void fill_results(const Report& report, const Observations& observations, Run& run);
 
 }  // namespace lab

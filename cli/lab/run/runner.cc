@@ -269,6 +269,11 @@ class Runner {
         ending_.failed = conductor.failed();
         ending_.leaderless = conductor.leaderless();
         run_.steps = conductor.steps();
+        // An external cluster may have other controllers, and faults that the lab can't see.
+        if (!target_->is_external()) {
+            run_.voters = conductor.voters();
+            run_.broker_faults = conductor.broker_faults();
+        }
         run_.placement = conductor.placement();
         run_.seconds = recorder.now();
         if (!ending_.cut_short) {

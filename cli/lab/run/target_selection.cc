@@ -147,6 +147,8 @@ base::Result<std::vector<int32_t>> Conductor::find(const BrokerSelector& selecto
         }
         case BrokerSelector::Kind::controller:
             return controller();
+        case BrokerSelector::Kind::other_voter:
+            return other_voter();
         case BrokerSelector::Kind::same:
             return last_;
         case BrokerSelector::Kind::all:
@@ -191,6 +193,15 @@ base::Result<std::vector<int32_t>> Conductor::controller() const {
         return base::precondition("the active controller is node " + std::to_string(found) +
                                   ", which is no broker");
     return std::vector{found};
+}
+
+base::Result<std::vector<int32_t>> Conductor::other_voter() const {
+    if (target_.is_external())
+        return base::precondition("the lab knows the voters only of a cluster that it starts");
+    ASSIGN_OR_RETURN(const std::vector<int32_t> active, controller());
+    for (const int32_t id : voters())
+        if (id != active.front()) return std::vector{id};
+    return base::precondition("the active controller is the only voter");
 }
 
 std::string Conductor::describe(const std::vector<int32_t>& brokers) const {

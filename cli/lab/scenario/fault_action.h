@@ -21,23 +21,24 @@ enum class FaultAction : uint8_t {
     lose_power,  // killed, losing unsynced data
     lose_disk,   // killed, losing all data
     // The following require brokers that the lab has started:
-    damage_log,       // a bit flips in a closed segment of a topic
-    damage_metadata,  // stopped and damaged; must refuse to start, then loses all data
-    fill_metadata,    // no space for the cluster's metadata
-    move_clock,       // by seconds, which may be negative; 0 resets it
-    drop_requests,    // packets to its controller listener
-    drop_responses,   // packets from that listener
-    free_network,     // undoes both
-    large_requests,   // more than the broker has memory for
-    freeze_machine,   // paused together with its watchdog
-    silence,          // killed; packets to its ports are dropped until it starts
-    launch,           // started, without waiting until it serves
-    back_up_disk,     // its data directory is copied
-    restore_disk,     // killed, with that copy in place of its data
-    damage_disk,      // killed, with a Damage
-    slow_network,     // between it and other brokers
-    free_bandwidth,   // undoes that limit
-    slow_dns,         // each lookup of a name takes seconds; 0 resets it
+    damage_log,          // a bit flips in a closed segment of a topic
+    damage_metadata,     // stopped and damaged; must refuse to start, then loses all data
+    fill_metadata,       // no space for the cluster's metadata
+    move_clock,          // by seconds, which may be negative; 0 resets it
+    drop_requests,       // packets to its controller listener
+    drop_responses,      // packets from that listener
+    drop_large_packets,  // to and from that listener
+    free_network,        // undoes any of these three
+    large_requests,      // more than the broker has memory for
+    freeze_machine,      // paused together with its watchdog
+    silence,             // killed; packets to its ports are dropped until it starts
+    launch,              // started, without waiting until it serves
+    back_up_disk,        // its data directory is copied
+    restore_disk,        // killed, with that copy in place of its data
+    damage_disk,         // killed, with a Damage
+    slow_network,        // between it and other brokers
+    free_bandwidth,      // undoes that limit
+    slow_dns,            // each lookup of a name takes seconds; 0 resets it
     send_bulk,
     send_imitations,
     disconnect_bucket,  // every request to the object store fails
@@ -69,7 +70,7 @@ enum class Damage : uint8_t {
 };
 
 /// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
-inline constexpr std::array<std::string_view, 45> action_names{
+inline constexpr std::array<std::string_view, 46> action_names{
     "start",
     "stop",
     "kill",
@@ -89,6 +90,7 @@ inline constexpr std::array<std::string_view, 45> action_names{
     "move-clock",
     "drop-requests",
     "drop-answers",
+    "drop-large-packets",
     "free-network",
     "large-requests",
     "freeze-machine",

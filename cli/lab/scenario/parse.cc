@@ -45,12 +45,46 @@ base::Result<double> parse_seconds(Words& words, int max_days = 7) {
     return *value;
 }
 
-/// "80 MB" or "4 MB/s", with `unit` in lower case.
-base::Result<int> parse_megabytes(Words& words, std::string_view unit) {
+/// "80 MB"
+base::Result<int> parse_megabytes(Words& words) {
     constexpr uint64_t max_megabytes = 1000;  // librdkafka's queue holds no more
     ASSIGN_OR_RETURN(const uint64_t value, parse_number(words, "megabytes", 1, max_megabytes));
-    if (!words.take(unit)) return base::invalid(words.unknown("unit", {unit}));
+    if (!words.take("mb")) return base::invalid(words.unknown("unit", {"mb"}));
     return static_cast<int>(value);
+}
+
+/// "to 4 MB/s" or "to 100 kB/s", in bytes per second.
+base::Result<int> parse_bandwidth(Words& words) {
+    if (!words.take("to")) return base::invalid(words.unknown("bandwidth", {"to 4 MB/s"}));
+    ASSIGN_OR_RETURN(const uint64_t value, parse_number(words, "kB/s or MB/s", 1, 1000));
+    const auto* unit = words.take_one(bandwidth_units);
+    if (unit == nullptr) return base::invalid(words.unknown("unit", texts(bandwidth_units)));
+    return static_cast<int>(value) * unit->value;
+}
+
+/// "over 1500 bytes"
+base::Result<int> parse_packet_size(Words& words) {
+    constexpr uint64_t min_bytes = 100;  // TCP's own packets must pass
+    constexpr uint64_t max_bytes = 65'000;
+    if (!words.take("over")) return base::invalid(words.unknown("size", {"over 1500 bytes"}));
+    ASSIGN_OR_RETURN(const uint64_t value, parse_number(words, "bytes", min_bytes, max_bytes));
+    if (!words.take("bytes")) return base::invalid(words.unknown("unit", {"bytes"}));
+    return static_cast<int>(value);
+}
+
+/// "1.5s" or "1.5s every 2s, 10 times", after the word "for".
+base::Result<Rhythm> parse_rhythm(Words& words) {
+    constexpr uint64_t max_rounds = 10'000;
+    Rhythm out;
+    ASSIGN_OR_RETURN(out.fault_seconds, parse_seconds(words));
+    if (!words.take("every")) return out;
+    ASSIGN_OR_RETURN(out.period_seconds, parse_seconds(words));
+    if (out.fault_seconds == 0 || out.fault_seconds >= out.period_seconds)
+        return base::invalid(
+            "the fault must last for a part of its period, as in `for 1.5s every 2s, 10 times`");
+    ASSIGN_OR_RETURN(out.rounds, parse_number(words, "times", 1, max_rounds));
+    if (!words.take("times")) return base::invalid(words.unknown("unit", {"times"}));
+    return out;
 }
 
 /// "with KEY=VALUE"
@@ -255,7 +289,7 @@ base::Status Parser::details(Words& words, Instruction& to) const {
         to.verb == Verb::disconnect_bucket) {
         to.selector.kind = BrokerSelector::Kind::all;
         if (to.verb != Verb::send_bulk) return base::ok();
-        ASSIGN_OR_RETURN(to.megabytes, parse_megabytes(words, "mb"));
+        ASSIGN_OR_RETURN(to.megabytes, parse_megabytes(words));
         return base::ok();
     }
     ASSIGN_OR_RETURN(to.selector, parse_selector(words));
@@ -279,8 +313,10 @@ base::Status Parser::details(Words& words, Instruction& to) const {
         ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
     }
     if (to.verb == Verb::slow_network) {
-        if (!words.take("to")) return base::invalid(words.unknown("bandwidth", {"to 4 MB/s"}));
-        ASSIGN_OR_RETURN(to.megabytes, parse_megabytes(words, "mb/s"));
+        ASSIGN_OR_RETURN(to.bytes, parse_bandwidth(words));
+    }
+    if (to.verb == Verb::drop_large_packets) {
+        ASSIGN_OR_RETURN(to.bytes, parse_packet_size(words));
     }
     if (to.verb == Verb::clock_ahead || to.verb == Verb::clock_behind) {
         if (!words.take("by")) return base::invalid(words.unknown("time", {"by 240h"}));
@@ -290,8 +326,9 @@ base::Status Parser::details(Words& words, Instruction& to) const {
     if (to.verb == Verb::misconfigure) {
         ASSIGN_OR_RETURN(to.option, parse_option(words));
     }
-    if (is_pause(to.verb) && words.take("for")) {
-        ASSIGN_OR_RETURN(to.seconds, parse_seconds(words));
+    if (can_be_timed(to.verb) && words.take("for")) {
+        ASSIGN_OR_RETURN(to.rhythm, parse_rhythm(words));
+        if (is_pause(to.verb)) to.seconds = to.rhythm.fault_seconds;
     }
     return base::ok();
 }
@@ -399,7 +436,7 @@ base::Result<Scenario> Parser::run() && {
 double Scenario::seconds() const {
     double sum = 0;
     for (const Instruction& one : instructions)
-        if (one.verb == Verb::load) sum += one.seconds;
+        sum += one.verb == Verb::load ? one.seconds : one.rhythm.total_seconds();
     return sum;
 }
 

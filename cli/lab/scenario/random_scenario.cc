@@ -28,6 +28,7 @@ enum Need : uint16_t {
     majority = 64,           // without any one broker, the others have a quorum and all records
     all_zones = 128,         // each zone has a broker, so none is lost with an added one
     lasting_segments = 256,  // closed segments stay on disk
+    spare_voter = 512,       // the others elect a controller without any one voter
 };
 
 struct FaultRecipe {
@@ -130,6 +131,29 @@ constexpr std::array known_faults{
     by_operator("lower-min-isr", Mistake::lower_min_isr),
     by_operator("unregister-two", Mistake::unregister_two),
     by_operator("runbook-steps", Mistake::runbook_steps),
+    FaultRecipe{"repeated-pause", "pause WHO for 1500ms every 2s, 8 times", own_brokers, false},
+    FaultRecipe{"flapping-link", "cut WHO for 5s every 10s, 3 times", own_brokers, false},
+    FaultRecipe{"stall-all-disks", "slow the disk of all to 1h for 4500ms every 10s, 3 times",
+                own_brokers, false},
+    FaultRecipe{"pause-all", "pause all for 4s", own_brokers, false},
+    FaultRecipe{"cut-all", "cut all for 4s", own_brokers, false},
+    // These act on a broker's listener, which carries records only to its followers. The limits are
+    // low because the load's records are small.
+    FaultRecipe{"drop-large-packets", "drop packets of the leader over 300 bytes\nload 15s",
+                own_brokers | own_network | other_replicas},
+    FaultRecipe{"thin-link", "slow the network of the leader to 20 kB/s\nload 15s",
+                own_brokers | own_network | other_replicas},
+    // The election needs the vote of a broker with a slow disk.
+    FaultRecipe{"slow-voter-election",
+                "wait until in sync, at most 7m\nslow the disk of another voter to 1s\n"
+                "wait until it shows\nload 2s\nkill the controller\nwait until it shows\n"
+                "wait until led, at most 1m\nwait until flowing, at most 2m",
+                own_brokers | majority | spare_voter},
+    FaultRecipe{"slow-disks-election",
+                "wait until in sync, at most 7m\nslow the disk of all to 1s\n"
+                "wait until it shows\nload 2s\nkill the controller\nwait until it shows\n"
+                "wait until led, at most 1m\nwait until flowing, at most 2m",
+                own_brokers | majority | spare_voter},
 };
 /// The balancer acts within a fault's time, and its moves last long enough to be hit.
 constexpr const char* quick_balancer =
@@ -161,6 +185,7 @@ unsigned unmet_needs(const RandomScenarioOptions& options, const Scenario& setti
         settings.min_isr == settings.replicas)
         out |= majority;
     if (settings.brokers < 3) out |= all_zones;
+    if (settings.voters < 3) out |= spare_voter;
     if (settings.retention > 0) out |= all_records;
     if (settings.bucket) out |= lasting_segments;
     if (!options.pauses) out |= pauses;

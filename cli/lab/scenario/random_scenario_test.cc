@@ -111,6 +111,15 @@ TEST(RandomScenarioTest, APauseHitsAProcessOrItsMachine) {
     EXPECT_THAT(generate(options), Not(HasSubstr("freeze")));
 }
 
+TEST(RandomScenarioTest, RandomIncludesFaultsThatRepeatOverlapOrHitAll) {
+    const std::string all = generate({.faults = {"random"}, .drops_packets = true});
+    for (const char* one : {" every 2s, ", " for 5s every 10s, ", "all to 1h for ", "all for 4s",
+                            "drop packets of ", " kB/s", "another voter to 1s", "all to 1s"})
+        EXPECT_THAT(all, HasSubstr(one));
+    EXPECT_THAT(generate({.faults = {"random"}, .settings = {"voters 1"}}),
+                Not(HasSubstr("another voter")));
+}
+
 TEST(RandomScenarioTest, AllClocksMayBeWrongAtOnce) {
     EXPECT_THAT(generate({.faults = {"clock-ahead"}, .minutes = 10}),
                 HasSubstr("the clock of all"));

@@ -15,11 +15,12 @@ namespace lab {
 /// Selects the brokers that a fault hits: by id, or by their role at the time of the fault.
 struct BrokerSelector {
     enum class Kind : uint8_t {
-        broker,      // `id` to `last_id`
-        leader,      // of the most partitions, or of the partition `name`
-        follower,    // the broker that leads the fewest partitions
-        controller,  // the active one
-        zone,        // all with the rack `name`; local brokers get a, b, c in turn
+        broker,       // `id` to `last_id`
+        leader,       // of the most partitions, or of the partition `name`
+        follower,     // the broker that leads the fewest partitions
+        controller,   // the active one
+        other_voter,  // the lowest voter that is not the active controller
+        zone,         // all with the rack `name`; local brokers get a, b, c in turn
         all,
         same,  // the brokers that the last fault hit
     };
@@ -33,7 +34,7 @@ enum class Verb : uint8_t {
     kill,     // -9
     stop,     // a clean shutdown
     restart,  // a clean restart; rolling, if several brokers are selected
-    pause,    // SIGSTOP; resumed after `seconds` if that is set
+    pause,    // SIGSTOP
     cut,      // from `other`, or from all others if its kind is all
     fill_disk,
     slow_disk,  // each sync takes `seconds`
@@ -45,15 +46,16 @@ enum class Verb : uint8_t {
     fill_metadata,    // no space for the cluster's metadata only
     clock_ahead,      // the wall clock, by `seconds`
     clock_behind,
-    drop_requests,   // packets to its controller listener
-    drop_responses,  // packets from that listener
-    large_requests,  // more at once than it has memory for
-    freeze_machine,  // as `pause`, but its watchdog stops too, so its sockets stay open
-    silence,         // dies like a machine: no connection is closed or refused
+    drop_requests,       // packets to its controller listener
+    drop_responses,      // packets from that listener
+    drop_large_packets,  // to and from that listener, if they exceed `bytes`
+    large_requests,      // more at once than it has memory for
+    freeze_machine,      // as `pause`, but its watchdog stops too, so its sockets stay open
+    silence,             // dies like a machine: no connection is closed or refused
     back_up_disk,
     restore_disk,     // from that backup
     damage_disk,      // by `damage`
-    slow_network,     // to `megabytes` per second between brokers
+    slow_network,     // to `bytes` per second between brokers
     slow_dns,         // each lookup of a name takes `seconds`
     send_bulk,        // `megabytes` at once
     send_imitations,  // of journal frames, until they fill the journal
@@ -89,6 +91,13 @@ constexpr bool changes_brokers(Verb verb) { return verb >= Verb::add && verb <= 
 /// Whether the verb stops processes, which a later signal resumes.
 constexpr bool is_pause(Verb verb) { return verb == Verb::pause || verb == Verb::freeze_machine; }
 
+/// Whether the fault can end without a restart, and so can have a Rhythm.
+constexpr bool can_be_timed(Verb verb) {
+    return is_pause(verb) || verb == Verb::cut || verb == Verb::slow_disk ||
+           verb == Verb::slow_network ||
+           (verb >= Verb::drop_requests && verb <= Verb::drop_large_packets);
+}
+
 /// Whether the verb is an operator's command, which `heal` does not undo.
 constexpr bool is_runbook_step(Verb verb) {
     return verb >= Verb::drain && verb <= Verb::unregister;
@@ -108,11 +117,23 @@ struct VerbInfo {
 };
 const VerbInfo& verb_info(Verb);
 
+/// The timing of a fault that its own step undoes: "for 1.5s every 2s, 10 times".
+struct Rhythm {
+    double fault_seconds = 0;   // 0: the fault lasts until it is healed
+    double period_seconds = 0;  // from the start of one round to that of the next
+    int rounds = 1;
+
+    /// The step ends with its last fault.
+    double total_seconds() const { return (rounds - 1) * period_seconds + fault_seconds; }
+};
+
 struct Instruction {
     Verb verb = Verb::load;
     BrokerSelector selector, other;
     double seconds = 0;
     int megabytes = 0;
+    int bytes = 0;
+    Rhythm rhythm;
     Damage damage = Damage::flip_tail;
     std::string option;  // key=value
     std::string text;    // the line, without its comment
@@ -171,7 +192,7 @@ struct Scenario {
     std::vector<Instruction> instructions;
     std::vector<Expectation> expectations;
 
-    /// The minimum duration: the sum of the load steps.
+    /// The minimum duration: the sum of the load steps and the timed faults.
     double seconds() const;
     /// The number of broker ids that it uses: those at the start, and those that it adds.
     int max_brokers() const;

@@ -43,6 +43,42 @@ constexpr std::string_view sample =
     "expect p50 latency <= 20ms\n"
     "expect in doubt at most 100\n";
 
+TEST(Scenario, AFaultMayComeAndGo) {
+    const Scenario s = parsed(
+        "pause the leader for 1.5s every 2s, 10 times\n"
+        "slow the disk of all to 1h for 4.5s every 10s, 3 times\n"
+        "cut broker 0 from broker 1 for 4s\ncut it\n");
+    ASSERT_EQ(s.instructions.size(), 4U);
+    EXPECT_EQ(s.instructions[0].rhythm.fault_seconds, 1.5);
+    EXPECT_EQ(s.instructions[0].rhythm.period_seconds, 2);
+    EXPECT_EQ(s.instructions[0].rhythm.rounds, 10);
+    EXPECT_EQ(s.instructions[1].seconds, 3600);
+    EXPECT_EQ(s.instructions[1].rhythm.fault_seconds, 4.5);
+    EXPECT_EQ(s.instructions[2].rhythm.rounds, 1);
+    EXPECT_EQ(s.instructions[3].rhythm.fault_seconds, 0);
+    EXPECT_EQ(s.seconds(), 19.5 + 24.5 + 4);
+
+    for (const char* wrong :
+         {"cut all for 2s every 2s, 3 times", "cut all for 0s every 2s, 3 times"})
+        EXPECT_THAT(parse_error(wrong), HasSubstr("a part of its period"));
+    EXPECT_THAT(parse_error("cut all for 1s every 2s"), HasSubstr("a number is missing"));
+    EXPECT_THAT(parse_error("cut all for 1s every 2s, 0 times"), HasSubstr("from 1 to"));
+    EXPECT_THAT(parse_error("kill all for 1s"), HasSubstr("`for` is unexpected"));
+}
+
+TEST(Scenario, ALinkMayBeThinOrLoseLargePackets) {
+    const Scenario s = parsed(
+        "slow the network of another voter to 100 kB/s\ndrop packets of it over 1500 bytes\n");
+    ASSERT_EQ(s.instructions.size(), 2U);
+    EXPECT_EQ(s.instructions[0].selector.kind, BrokerSelector::Kind::other_voter);
+    EXPECT_EQ(s.instructions[0].bytes, 100'000);
+    EXPECT_EQ(s.instructions[1].verb, Verb::drop_large_packets);
+    EXPECT_EQ(s.instructions[1].bytes, 1500);
+    EXPECT_THAT(parse_error("drop packets of all"), HasSubstr("over 1500 bytes"));
+    EXPECT_THAT(parse_error("drop packets of all over 0 bytes"), HasSubstr("from 100 to"));
+    EXPECT_THAT(parse_error("slow the network of all to 4"), HasSubstr("kb/s"));
+}
+
 TEST(Scenario, ParsesEachKindOfLine) {
     const Scenario s = parsed(sample);
     EXPECT_EQ(s.name, "a test");
@@ -106,7 +142,7 @@ TEST(Scenario, AnErrorNamesTheValidChoices) {
               "line 1: there is no broker `laeder`; did you mean `leader`?");
     EXPECT_EQ(parse_error("kill\n"),
               "line 1: after `kill` a broker is missing: `leader`, `follower`, `controller`, "
-              "`broker`, `zone`, `all` or `it`");
+              "`another voter`, `broker`, `zone`, `all` or `it`");
     EXPECT_EQ(parse_error("fill leader\n"),
               "line 1: there is no step `fill leader`; did you mean `fill disk of`?");
     EXPECT_THAT(parse_error("sleep 10s\n"),
@@ -193,7 +229,7 @@ TEST(Scenario, ReadsDamageAndAmounts) {
     EXPECT_EQ(s.instructions[0].damage, Damage::zero_journal);
     EXPECT_EQ(s.instructions[0].selector.id, 1);
     EXPECT_EQ(s.instructions[1].verb, Verb::start);
-    EXPECT_EQ(s.instructions[2].megabytes, 4);
+    EXPECT_EQ(s.instructions[2].bytes, 4'000'000);
     EXPECT_EQ(s.instructions[3].megabytes, 80);
     EXPECT_THAT(parse_error("send a bulk of 80 GB"), HasSubstr("no unit `GB`"));
     EXPECT_THAT(parse_error("slow the network of all"), HasSubstr("to 4 MB/s"));

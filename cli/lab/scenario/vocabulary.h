@@ -73,6 +73,8 @@ inline constexpr std::array verbs{
              "requests are dropped to "},
     VerbInfo{"drop answers of", Verb::drop_responses, FaultAction::drop_responses,
              "answers are dropped of "},
+    VerbInfo{"drop packets of", Verb::drop_large_packets, FaultAction::drop_large_packets,
+             "large packets are dropped of "},
     VerbInfo{"send large requests to", Verb::large_requests, FaultAction::large_requests,
              "sent large requests to "},
     VerbInfo{"freeze machine of", Verb::freeze_machine, FaultAction::freeze_machine,
@@ -133,11 +135,16 @@ inline constexpr std::array selector_kinds{
     Phrase<BrokerSelector::Kind>{"leader", BrokerSelector::Kind::leader},
     Phrase<BrokerSelector::Kind>{"follower", BrokerSelector::Kind::follower},
     Phrase<BrokerSelector::Kind>{"controller", BrokerSelector::Kind::controller},
+    Phrase<BrokerSelector::Kind>{"another voter", BrokerSelector::Kind::other_voter},
     Phrase<BrokerSelector::Kind>{"broker", BrokerSelector::Kind::broker},
     Phrase<BrokerSelector::Kind>{"zone", BrokerSelector::Kind::zone},
     Phrase<BrokerSelector::Kind>{"all", BrokerSelector::Kind::all},
     Phrase<BrokerSelector::Kind>{"it", BrokerSelector::Kind::same},
 };
+
+/// In bytes per second.
+inline constexpr std::array bandwidth_units{Phrase<int>{"mb/s", 1'000'000},
+                                            Phrase<int>{"kb/s", 1000}};
 
 inline constexpr std::array measures{
     Phrase<Measure>{"lost", Measure::lost},

@@ -78,6 +78,16 @@ def test_a_run_that_tiers_nothing_fails(lab):
     assert "not all records have moved to the bucket" in report["why"]
 
 
+def test_each_round_of_a_repeated_fault_is_reported(lab):
+    result, report = lab("load 1s\ncut another voter for 200ms every 400ms, 3 times\n", "--rate", 100)
+    assert result.code == OK, result
+    step, = (one for one in report["steps"] if one["kind"] == "fault")
+    assert [one["broker"] for one in report["broker_faults"]] == step["brokers"] * 3
+    assert all(one["from"] < one["until"] for one in report["broker_faults"])
+    assert report["avoidable_outage"]["seconds"] >= 0
+    assert "outage  avoidable: " in result.out
+
+
 def test_leaders_are_balanced_after_a_failover(lab):
     result, _ = lab("option balancer.settle.ms=1000\nload 1s\nkill the leader\nwait until it shows\nheal\n"
                     "wait until balanced, at most 2m\nload 1s\nexpect leader spread <= 1\n", "--rate", 100)
