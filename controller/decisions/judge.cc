@@ -24,6 +24,8 @@ constexpr int64_t kMaxEpisode = 9;
 constexpr base::Backoff kDemotionPeriods{10'000, 300'000};
 /// Brokers that stall together report the end of it up to a heartbeat or two apart.
 constexpr InstantMs kWaitMemoryMs = 1500;
+/// A broker begins its heartbeat interval when it has the response to the last one.
+constexpr InstantMs kMaxRoundTripMs = 500;
 
 size_t min_isr_of(const TopicRules& rules, const metadata::Topic& topic,
                   const metadata::Partition& p) {
@@ -58,7 +60,8 @@ void Judge::tick(const metadata::Image& image, Sessions& sessions, InstantMs now
     for (auto& [id, broker] : cases_) {
         const InstantMs interval_ms = broker.symptoms.interval_ms;
         const InstantMs silence_ms = sessions.silence(*image.broker(id), now);
-        const bool is_late = interval_ms > 0 && silence_ms >= interval_ms + slow_ms_;
+        const InstantMs late_ms = interval_ms + std::max(slow_ms_, kMaxRoundTripMs);
+        const bool is_late = interval_ms > 0 && silence_ms >= late_ms;
         broker.silence_ms = is_late ? silence_ms : 0;
     }
     size_t in_service = 0, sick = 0;

@@ -194,5 +194,12 @@ TEST_F(JudgeTest, ABrokerWithLongerHeartbeatIntervalsIsNotLate) {
     EXPECT_EQ(demotion(k0), "");
 }
 
+TEST_F(JudgeTest, ALowThresholdDoesNotMakeADistantBrokerLate) {
+    judge = Judge(50);
+    beats[0].symptoms.interval_ms = 200;  // and a round trip of 300 ms
+    pass(30'000);
+    EXPECT_EQ(demotion(k0), "");
+}
+
 }  // namespace
 }  // namespace controller
