@@ -1,6 +1,8 @@
 #include "broker/membership/controller_link.h"
 
 #include <algorithm>
+#include <atomic>
+#include <vector>
 
 #include "broker/membership/call_outcome.h"
 #include "spdlog/spdlog.h"
@@ -58,6 +60,7 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
     void leader_changed(const std::optional<raft::Member>& leader) {
         if (leader && leader != target_) send();
     }
+    uint64_t number() const { return number_; }
     void fail(const Error& error) { finish(error, 0); }
     static Error timed_out() {
         return {ErrorCode::request_timed_out, "no active controller has answered in time"};
@@ -136,6 +139,9 @@ class ControllerLink::Attempt : public std::enable_shared_from_this<Attempt> {
         on_.run([done = std::move(done_), error, index]() mutable { done(error, index); });
     }
 
+    static inline std::atomic<uint64_t> next_number_ = 0;
+
+    const uint64_t number_ = next_number_++;
     ControllerLink& link_;
     const std::shared_ptr<controller::AnyRequest> request_;
     const base::InstantMs deadline_;
@@ -181,7 +187,10 @@ void ControllerLink::standing_changed(const quorum::Standing& now) {
     if (now.leader) lost_majority_.clear();
     // An upgrade restarts the controller and so ends its term: forget the negotiated versions.
     if (std::exchange(term_, now.term) != now.term) newest_known_.clear();
-    for (const auto& attempt : std::set(attempts_)) attempt->leader_changed(now.leader);
+    // Requests are resent in the order in which they were made.
+    std::vector<std::shared_ptr<Attempt>> pending(attempts_.begin(), attempts_.end());
+    std::ranges::sort(pending, {}, &Attempt::number);
+    for (const auto& attempt : pending) attempt->leader_changed(now.leader);
 }
 
 void ControllerLink::stop() {

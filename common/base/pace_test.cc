@@ -21,11 +21,19 @@ class PaceTest : public testing::Test {
     int64_t now = 1000;
 };
 
-TEST_F(PaceTest, LateWritesAddUpUntilOneIsOnTime) {
+TEST_F(PaceTest, LateWritesAddUpAndTimelyOnesCountHalfAgainstThem) {
     write(5, 500);
     write(5, 700);
     EXPECT_EQ(late_for(), 1200);
-    write(5, 499);
+    write(5, 400);
+    EXPECT_EQ(late_for(), 1000);
+    for (int i = 0; i < 2000; ++i) write(1, 1);
+    EXPECT_EQ(late_for(), 0);
+}
+
+TEST_F(PaceTest, AWriteOnWhichThePeersAreLateTooClearsTheRecord) {
+    write(5, 5000);
+    write(500, 600);
     EXPECT_EQ(late_for(), 0);
 }
 
