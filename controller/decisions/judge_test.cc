@@ -23,10 +23,10 @@ class JudgeTest : public testing::Test {
     static kafka::BrokerHeartbeatRequest healthy(int32_t id) {
         return {.broker_id = id, .broker_epoch = 1, .symptoms = {.interval_ms = 500, .wait_ms = 2}};
     }
-    void add_topic(const std::vector<BrokerId>& replicas, std::vector<BrokerId> isr = {}) {
+    void add_topic(const std::vector<BrokerId>& replicas, const std::vector<BrokerId>& isr = {}) {
         metadata::Partition row;
         row.replicas = replicas;
-        row.isr = isr.empty() ? replicas : std::move(isr);
+        row.isr = isr.empty() ? replicas : isr;
         row.leader = row.isr.front();
         const auto id = cluster.next_id();
         cluster.replay({metadata::topic_record("t" + std::to_string(id.lo), id),

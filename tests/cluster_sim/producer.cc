@@ -45,7 +45,8 @@ void Producer::send_pending() {
 
 void Producer::send(int32_t sequence) {
     Broker& leader = *machines_.at(static_cast<size_t>(leader_))->broker();
-    auto respond = [this, sequence, attempt = attempt_](kafka::Outcome<storage::Appended> outcome) {
+    auto respond = [this, sequence,
+                    attempt = attempt_](const kafka::Outcome<storage::Appended>& outcome) {
         if (attempt == attempt_) receive(sequence, outcome);
     };
     leader.shard().post([&leader, topic = topic_, sequence, respond] {
