@@ -12,25 +12,24 @@ bool BrokerSession::lacks_follower(const replica::Replica& leader) {
     });
 }
 
-bool BrokerSession::may_be_deposed(const replica::Replica& replica, base::InstantMs now) const {
-    return replica.resigns() || (is_cut_off(replica, now) && has_followers(replica)) ||
-           unconfirmed_ms(replica, now) > 0;
+bool BrokerSession::needs_probes(const replica::Replica& replica, base::InstantMs now) const {
+    return !is_active(now) && has_followers(replica) && !lacks_follower(replica);
 }
 
-base::InstantMs BrokerSession::unconfirmed_ms(const replica::Replica& replica,
-                                              base::InstantMs now) const {
-    // The streams of a leader that is cut off break within their keepalive's four seconds, of which
-    // the session's end has taken one at least. Counted from when this process learned of that end,
-    // because a paused process has not noticed broken streams either.
-    constexpr base::InstantMs streams_break_ms = 3000;
-    if (is_active(now) || !has_followers(replica) || is_cut_off(replica, now)) return 0;
-    const auto waited = reported_active_ ? 0 : now - lost_at_;
-    return std::max<base::InstantMs>(streams_break_ms - waited, 0);
+bool BrokerSession::may_be_deposed(const replica::Replica& replica, base::InstantMs now) const {
+    return replica.resigns() || (is_cut_off(replica, now) && has_followers(replica)) ||
+           is_unconfirmed(replica, now);
+}
+
+/// An open stream proves little, because on a sick network it breaks many seconds late.
+bool BrokerSession::is_unconfirmed(const replica::Replica& replica, base::InstantMs now) const {
+    constexpr base::InstantMs max_probe_age_ms = 1000;
+    return needs_probes(replica, now) && !replica.is_confirmed_since(now - max_probe_age_ms);
 }
 
 bool BrokerSession::has_thawed(const replica::Replica& replica, base::InstantMs now) const {
     constexpr base::InstantMs max_timer_delay_ms = 500;
-    if (end_ == nullptr || unconfirmed_ms(replica, now) == 0) return false;
+    if (end_ == nullptr || !is_unconfirmed(replica, now)) return false;
     const auto noticed_at = reported_active_ ? now : lost_at_;
     return noticed_at - end_->load(std::memory_order_acquire) > max_timer_delay_ms;
 }

@@ -18,8 +18,6 @@ class BrokerSession {
         if (reported_active_ && !active) lost_at_ = now;
         reported_active_ = active;
     }
-    /// The last value of set_active(). A process that was paused gets that call too late.
-    bool is_reported_active() const { return reported_active_; }
     bool is_active(base::InstantMs now) const {
         return reported_active_ && (end_ == nullptr || now < end_->load(std::memory_order_acquire));
     }
@@ -28,16 +26,16 @@ class BrokerSession {
     bool is_cut_off(const replica::Replica& replica, base::InstantMs now) const {
         return !is_active(now) && replica.leading() && lacks_follower(replica);
     }
+    /// Whether the replica leads without a session, so that only its followers can confirm it.
+    bool needs_probes(const replica::Replica&, base::InstantMs now) const;
     /// Whether another replica may lead in its place, unknown to it.
     bool may_be_deposed(const replica::Replica&, base::InstantMs now) const;
-    /// How long until a leader that has lost its session, but not its followers, can trust that
-    /// they still follow; 0 for every other replica.
-    base::InstantMs unconfirmed_ms(const replica::Replica&, base::InstantMs now) const;
     /// Whether this process was paused while its session ended, and is still unconfirmed.
     bool has_thawed(const replica::Replica&, base::InstantMs now) const;
 
   private:
     static bool lacks_follower(const replica::Replica& leader);
+    bool is_unconfirmed(const replica::Replica&, base::InstantMs now) const;
 
     const std::atomic<base::InstantMs>* const end_;
     bool reported_active_ = true;

@@ -101,12 +101,15 @@ void Partition::set_config(const storage::LogConfig& config, const Options& opti
 void Partition::set_in_session(bool in_session) {
     CHECK(shard_.here());
     session_.set_active(in_session, shard_.now());
+    probe_followers();
     turn_away_if_deposed();
     delayed_.set_served(served());
 }
 
-std::chrono::milliseconds Partition::unconfirmed_for() const {
-    return std::chrono::milliseconds(session_.unconfirmed_ms(replica_, shard_.now()));
+void Partition::probe_followers() {
+    if (!session_.needs_probes(replica_, shard_.now())) return;
+    replica_.probe_followers(shard_.now());
+    exchange_.grown(id_);
 }
 
 /// What waits may wait for ever, and its client with it.
@@ -197,8 +200,9 @@ void Partition::tick() {
     }
     carry_out(replica_.tick(shard_.now()));
     if (peer_activity_)
-        for (const BrokerId follower : replica_.trailing_followers(shard_.now()))
-            peer_activity_->trailing_at[follower] = shard_.now();
+        for (const auto& [follower, lag_ms] : replica_.trailing_followers(shard_.now()))
+            peer_activity_->trailing[follower].add({lag_ms, shard_.now()});
+    probe_followers();
     turn_away_if_deposed();
     delayed_.set_served(served());
     tell_compacted();

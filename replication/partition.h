@@ -72,8 +72,8 @@ class Partition {
     /// Runs `then` once what was acknowledged counts: with acks=1 a produce is answered at the
     /// append, but can be read only once it is on disk. Where no other replica is in sync clients
     /// rely on finding it at once, as in Kafka, so whoever tells where the log ends waits for the
-    /// sync that is out, and for unconfirmed_for(). False: it takes too long, or this replica leads
-    /// no more.
+    /// sync that is out, and without a session for its followers to confirm that it still leads.
+    /// False: it takes too long, or this replica leads no more.
     void settle(base::Function<void(bool settled)> then);
     bool settled() const { return answered_ <= high_watermark() || !replica_.alone(); }
 
@@ -174,8 +174,7 @@ class Partition {
     bool knows_newest() const { return replica_.knows_committed() && !may_be_deposed(); }
     /// Whether what is not in its log is in nobody's: it leads, and no other can.
     bool knows_end() const { return serving() && !may_be_deposed(); }
-    /// See BrokerSession for these two.
-    std::chrono::milliseconds unconfirmed_for() const;
+    /// See BrokerSession.
     bool thawed() const { return session_.has_thawed(replica_, shard_.now()); }
     /// Serving, with no sign that another was elected. Weaker than knows_end(): it holds in the
     /// seconds in which a lost controller can't be told from a network partition.
@@ -241,6 +240,7 @@ class Partition {
 
     // partition.cc
     bool undisturbed() const;
+    void probe_followers();
     void turn_away_if_deposed();
     void tell_compacted();
     void carry_out(const replica::Effects&);
@@ -279,6 +279,7 @@ class Partition {
     /// Why so many bytes may not be appended now; nothing: there is room for them.
     std::optional<kafka::Error> refuse(Acks, uint64_t bytes);
     void grew(uint64_t bytes);
+    void settle_since(base::InstantMs asked_at, base::Function<void(bool settled)> then);
     void appended(kafka::Outcome<storage::Appended>, uint64_t bytes, Acks,
                   std::chrono::milliseconds timeout, AppendDone done,
                   DelayedWrites::Time* synced_at = nullptr);

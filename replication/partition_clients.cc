@@ -20,7 +20,7 @@ namespace {
 /// Longer than any sync of a disk that is well.
 constexpr milliseconds settle_most{1000};
 /// How often a request checks whether an unconfirmed leader is confirmed, or has a session again.
-constexpr milliseconds confirmation_poll{50};
+constexpr milliseconds confirmation_poll{20};
 
 Error not_leading() {
     return {ErrorCode::not_leader_or_follower, "not the leader of this partition"};
@@ -94,15 +94,21 @@ void Partition::grew(uint64_t bytes) {
 
 void Partition::settle(base::Function<void(bool)> then) {
     CHECK(shard_.here());
-    // Waits for no offset, so that only the timeout or the loss of leadership ends it.
-    if (!session_.is_reported_active() && unconfirmed_for().count() > 0)
-        return delayed_.produces.add({.last = std::numeric_limits<Offset>::max()}, shard_,
-                                     confirmation_poll,
-                                     [this, then = std::move(then)](const auto& outcome) mutable {
-                                         if (outcome.error().code != ErrorCode::request_timed_out)
-                                             return then(false);
-                                         settle(std::move(then));
-                                     });
+    probe_followers();
+    settle_since(shard_.now(), std::move(then));
+}
+
+void Partition::settle_since(base::InstantMs asked_at, base::Function<void(bool)> then) {
+    if (session_.needs_probes(replica_, shard_.now()) && !replica_.is_confirmed_since(asked_at)) {
+        if (shard_.now() - asked_at >= settle_most.count()) return then(false);
+        // Waits for no offset, so that only the timeout or the loss of leadership ends it.
+        return delayed_.produces.add(
+            {.last = std::numeric_limits<Offset>::max()}, shard_, confirmation_poll,
+            [this, asked_at, then = std::move(then)](const auto& outcome) mutable {
+                if (outcome.error().code != ErrorCode::request_timed_out) return then(false);
+                settle_since(asked_at, std::move(then));
+            });
+    }
     if (settled()) return then(true);
     delayed_.produces.add(
         {.last = answered_ - 1}, shard_, settle_most,

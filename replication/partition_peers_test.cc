@@ -43,6 +43,14 @@ class LeadingPartitionTest : public PartitionTest {
                                                     .synced = synced,
                                                     .start = start});
     }
+    base::InstantMs last_probe() { return partition->replica().offer({1}, 0).probe; }
+    void return_probe(base::InstantMs probe) {
+        partition->receive(replica::Acknowledgement{.from = {1},
+                                                    .broker_epoch = kBrokerEpoch,
+                                                    .epoch = 1,
+                                                    .session = session,
+                                                    .probe = probe});
+    }
     uint64_t session = 0;
 };
 
@@ -207,21 +215,41 @@ TEST_F(LeadingPartitionTest, ASessionThatIsOverByTheClockIsOver) {
     EXPECT_FALSE(partition->knows_end()) << "a follower may lag";
 }
 
-TEST_F(LeadingPartitionTest, WithoutAControllerAttachedFollowersConfirmTheLeader) {
+TEST_F(LeadingPartitionTest, WithoutAControllerItsFollowersConfirmTheLeaderForASecond) {
     attach();
+    shards.pass(milliseconds(10));
     partition->set_in_session(false);
-    std::optional<bool> settled;
-    partition->settle([&](bool ok) { settled = ok; });
-    shards.pass(partition->unconfirmed_for() - milliseconds(1));
-    EXPECT_FALSE(partition->knows_end()) << "its streams may not have broken yet";
+    EXPECT_FALSE(partition->knows_end());
     EXPECT_TRUE(partition->is_current_leader());
-    EXPECT_EQ(settled, std::nullopt);
-    shards.pass(milliseconds(100));
-    EXPECT_EQ(settled, true);
+    return_probe(last_probe());
     EXPECT_TRUE(partition->knows_newest());
+    EXPECT_TRUE(partition->knows_end());
+    shards.pass(milliseconds(1001));
+    partition->tick();
+    EXPECT_FALSE(partition->knows_end()) << "an open stream proves nothing";
+    return_probe(last_probe());
     EXPECT_TRUE(partition->knows_end());
     partition->follower_lost({1});
     EXPECT_FALSE(partition->knows_newest());
+}
+
+TEST_F(LeadingPartitionTest, WithoutAControllerTheEndIsConfirmedAfterItWasRequested) {
+    attach();
+    shards.pass(milliseconds(10));
+    partition->set_in_session(false);
+    const auto earlier = last_probe();
+    shards.pass(milliseconds(10));
+    std::optional<bool> settled;
+    partition->settle([&](bool ok) { settled = ok; });
+    return_probe(earlier);
+    shards.pass(milliseconds(100));
+    EXPECT_EQ(settled, std::nullopt);
+    return_probe(last_probe());
+    shards.pass(milliseconds(100));
+    EXPECT_EQ(settled, true);
+    partition->settle([&](bool ok) { settled = ok; });
+    shards.pass(milliseconds(1100));
+    EXPECT_EQ(settled, false);
 }
 
 TEST_F(LeadingPartitionTest, ALeaderThatWasPausedPastItsSessionIsNotCurrent) {
@@ -230,8 +258,8 @@ TEST_F(LeadingPartitionTest, ALeaderThatWasPausedPastItsSessionIsNotCurrent) {
     EXPECT_FALSE(partition->is_current_leader());
     partition->set_in_session(false);
     EXPECT_FALSE(partition->is_current_leader());
-    shards.pass(partition->unconfirmed_for());
-    EXPECT_TRUE(partition->is_current_leader()) << "its follower is still attached";
+    return_probe(last_probe());
+    EXPECT_TRUE(partition->is_current_leader()) << "its follower still follows";
 }
 
 /// One that was in sync when there were enough may be elected.

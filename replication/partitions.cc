@@ -330,7 +330,7 @@ void Partitions::set_config(const TopicPartition& id, const Settings& settings) 
 PeerActivity Partitions::take_peer_activity(const io::Shard& shard) {
     CHECK(shard.here());
     PeerActivity& activity = locals_[shard.index()]->peer_activity;
-    return {std::exchange(activity.bytes_from, {}), activity.trailing_at};
+    return {std::exchange(activity.bytes_from, {}), activity.trailing};
 }
 
 std::vector<Partitions::Usage> Partitions::usage(const io::Shard& shard) const {

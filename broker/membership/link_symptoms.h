@@ -19,7 +19,7 @@ class LinkSymptoms {
     void describe(kafka::BrokerSymptoms&, base::InstantMs now);
 
   private:
-    std::map<base::BrokerId, base::InstantMs> trailing_at_;
+    std::map<base::BrokerId, replication::Trailing> trailing_;
     std::map<base::BrokerId, base::InstantMs> busy_until_;
     base::InstantMs collected_at_ = 0;
 };

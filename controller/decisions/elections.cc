@@ -156,6 +156,11 @@ int TopicRules::min_isr(const metadata::Topic& topic) const {
     return static_cast<int>(configs_.topic_int(topic.name, "min.insync.replicas"));
 }
 
+size_t TopicRules::min_isr_in_force(const metadata::Topic& topic,
+                                    const metadata::Partition& p) const {
+    return effective(min_isr(topic), p.max_min_isr());
+}
+
 bool TopicRules::unclean_elections(const metadata::Topic& topic) const {
     if (!topic.configs->contains("unclean.leader.election.enable")) return unclean_;
     return configs_.topic_bool(topic.name, "unclean.leader.election.enable");
@@ -304,7 +309,7 @@ void review_partitions(const State& state, Records& records) {
                 Change change(*p);
                 if (rules.unclean_elections(*topic)) change.election = Election::unclean;
                 row = decide(*p, std::move(change), *topic, rules, alive);
-            } else if (p->isr.size() >= effective(rules.min_isr(*topic), p->max_min_isr())) {
+            } else if (p->isr.size() >= rules.min_isr_in_force(*topic, *p)) {
                 row.elr.clear();
                 row.last_known_elr.clear();
             }

@@ -19,6 +19,8 @@ class TopicRules {
 
     /// min.insync.replicas, which may be larger than the partition has replicas.
     int min_isr(const metadata::Topic&) const;
+    /// The number of in-sync replicas that the partition needs for acks=all.
+    size_t min_isr_in_force(const metadata::Topic&, const metadata::Partition&) const;
     /// Whether a replica may lead that perhaps lacks acknowledged records.
     bool unclean_elections(const metadata::Topic&) const;
     /// Whether a partition's recovery after an unclean election can be written down.

@@ -4,7 +4,6 @@
 
 #include "common/base/contains.h"
 #include "common/base/pace.h"
-#include "common/config/min_isr.h"
 #include "common/kafka/messages/degradation.h"
 #include "controller/decisions/brokers.h"
 #include "controller/decisions/elections.h"
@@ -26,11 +25,11 @@ constexpr base::Backoff kDemotionPeriods{10'000, 300'000};
 constexpr InstantMs kWaitMemoryMs = 1500;
 /// A broker begins its heartbeat interval when it has the response to the last one.
 constexpr InstantMs kMaxRoundTripMs = 500;
-
-size_t min_isr_of(const TopicRules& rules, const metadata::Topic& topic,
-                  const metadata::Partition& p) {
-    return static_cast<size_t>(config::min_isr_in_force(rules.min_isr(topic), p.max_min_isr()));
-}
+/// A record waits for up to two syncs of a follower, and the measured lag is up to twice the delay.
+/// Twice that is not the follower's fault.
+constexpr int64_t kUnexplainedLag = 8;
+/// Below this a wait is ordinary, also where replica.slow.threshold.ms is 0.
+constexpr InstantMs kDefaultSlowMs = 500;
 
 size_t count_of(const std::vector<BrokerId>& ids, const auto& predicate) {
     return static_cast<size_t>(std::ranges::count_if(ids, predicate));
@@ -78,11 +77,11 @@ void Judge::tick(const metadata::Image& image, Sessions& sessions, InstantMs now
 /// its own state explains the lag, if it receives plenty, or if it has as many trailing followers.
 bool Judge::has_slow_network(BrokerId id, const Case& leader) const {
     const auto& trailing = leader.symptoms.trailing_followers;
-    const auto is_witness = [&](int32_t follower_id) {
-        const auto found = cases_.find(BrokerId{follower_id});
+    const auto is_witness = [&](const kafka::BrokerSymptoms::Follower& report) {
+        const auto found = cases_.find(BrokerId{report.id});
         if (found == cases_.end()) return false;
         const Case& follower = found->second;
-        return follower.silence_ms == 0 && follower.wait_ms * base::Pace::kSlowdown < slow_ms_ &&
+        return follower.silence_ms == 0 && follower.wait_ms * kUnexplainedLag < report.lag_ms &&
                !base::contains(follower.symptoms.busy_leaders, id.value) &&
                follower.symptoms.trailing_followers.size() < trailing.size();
     };
@@ -111,7 +110,7 @@ void Judge::add_time(Case& broker, bool counts, InstantMs elapsed_ms) {
 }
 
 bool Judge::is_waiting(const Case& broker) const {
-    return slow_ms_ > 0 && broker.wait_ms >= slow_ms_;
+    return broker.wait_ms >= (slow_ms_ > 0 ? slow_ms_ : kDefaultSlowMs);
 }
 
 /// Whether another broker is clearly better off than the sick one.
@@ -136,7 +135,8 @@ Judge::Dependence Judge::dependence(const State& state, BrokerId id) const {
         for (const auto& p : topic->partitions) {
             if (!base::contains(p->replicas, id)) continue;
             const bool is_in_sync = base::contains(p->isr, id);
-            const bool can_spare = count_of(p->isr, stands_in) >= min_isr_of(rules, *topic, *p);
+            const bool can_spare =
+                count_of(p->isr, stands_in) >= rules.min_isr_in_force(*topic, *p);
             ++out.partitions;
             if (is_in_sync) ++out.in_sync;
             if (is_in_sync && can_spare) ++out.relieved;
@@ -158,7 +158,7 @@ Records Judge::move_leaderships(const State& state, BrokerId id) const {
                 return other != id && !p->is_offline(other) &&
                        can_stand_in(state.image, other, sick);
             };
-            if (count_of(p->replicas, stands_in) < min_isr_of(rules, *topic, *p) ||
+            if (count_of(p->replicas, stands_in) < rules.min_isr_in_force(*topic, *p) ||
                 count_of(p->isr, stands_in) + count_of(p->elr, stands_in) == 0)
                 continue;
             Change change(*p);

@@ -137,7 +137,7 @@ TEST_F(JudgeTest, BrokersOfOlderReleasesAreJudgedByTheirSyncTimes) {
 }
 
 TEST_F(JudgeTest, ALeaderThatTwoHealthyFollowersTrailIsReplaced) {
-    beats[0].symptoms.trailing_followers = {1, 2};
+    beats[0].symptoms.trailing_followers = {{1, 1000}, {2, 1000}};
     pass(5000);
     EXPECT_FALSE(sentence(k0));
     ASSERT_EQ(leader(), k0);
@@ -148,15 +148,31 @@ TEST_F(JudgeTest, ALeaderThatTwoHealthyFollowersTrailIsReplaced) {
 }
 
 TEST_F(JudgeTest, ALeaderIsNotBlamedForWhatItsFollowersExplain) {
-    beats[0].symptoms.trailing_followers = {1, 2};
+    beats[0].symptoms.trailing_followers = {{1, 1000}, {2, 1000}};
     for (const kafka::BrokerSymptoms& symptoms :
          {kafka::BrokerSymptoms{.interval_ms = 500, .wait_ms = 400},
           kafka::BrokerSymptoms{.interval_ms = 500, .busy_leaders = {0}},
-          kafka::BrokerSymptoms{.interval_ms = 500, .trailing_followers = {0, 2}}}) {
+          kafka::BrokerSymptoms{.interval_ms = 500,
+          .trailing_followers = {{0, 1000}, {2, 1000}}}}) {
         beats[1].symptoms = symptoms;
         pass(30'000);
         EXPECT_EQ(demotion(k0), "");
     }
+}
+
+TEST_F(JudgeTest, ASlowDiskDoesNotExplainAMuchLargerLag) {
+    beats[0].symptoms.trailing_followers = {{1, 4000}, {2, 4000}};
+    beats[1].symptoms.wait_ms = 400;
+    pass(7000);
+    EXPECT_EQ(demotion(k0), "slow_network");
+}
+
+TEST_F(JudgeTest, WaitsAreComparedEvenIfNoReplicaCountsAsSlow) {
+    judge = Judge(0);
+    stall(0);
+    beats[1].symptoms.wait_ms = beats[2].symptoms.wait_ms = 2500;
+    EXPECT_FALSE(sentence(k0));
+    EXPECT_EQ(leader(), k0);
 }
 
 TEST_F(JudgeTest, OneLongSilenceIsForgivenButRelapsesLastLongerEachTime) {

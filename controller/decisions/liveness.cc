@@ -8,6 +8,21 @@ namespace controller {
 using base::BrokerId;
 using base::InstantMs;
 
+namespace {
+
+/// Counts the brokers that are not fenced, and those of them that match.
+std::pair<size_t, size_t> count_in_service(const metadata::Image& image, const auto& matches) {
+    size_t in_service = 0, matching = 0;
+    for (const auto& [id, broker] : image.brokers()) {
+        if (broker->fenced) continue;
+        ++in_service;
+        if (matches(*broker)) ++matching;
+    }
+    return {in_service, matching};
+}
+
+}  // namespace
+
 InstantMs Sessions::running(InstantMs now) {
     running_ += std::clamp<InstantMs>(now - last_call_, 0, options_.longest_gap_ms);
     last_call_ = std::max(last_call_, now);
@@ -71,12 +86,9 @@ InstantMs Sessions::end_of(const metadata::Broker& broker) const {
 }
 
 void Sessions::note_shared_silence(const metadata::Image& image) {
-    size_t in_service = 0, silent = 0;
-    for (const auto& [id, broker] : image.brokers()) {
-        if (broker->fenced) continue;
-        ++in_service;
-        if (running_ - heard_at(*broker) >= options_.session_ms / 2) ++silent;
-    }
+    const auto [in_service, silent] = count_in_service(image, [&](const metadata::Broker& broker) {
+        return running_ - heard_at(broker) >= options_.session_ms / 2;
+    });
     if (silent < 2) return;
     if (2 * silent > in_service) majority_silent_at_ = running_;
     if (silent == in_service) all_silent_at_ = running_;
@@ -103,12 +115,9 @@ std::vector<Sessions::Broker> Sessions::expired(const metadata::Image& image, In
 }
 
 bool Sessions::take_lost_majority(const metadata::Image& image, InstantMs now) {
-    size_t in_service = 0, lost = 0;
-    for (const auto& [id, broker] : image.brokers()) {
-        if (broker->fenced) continue;
-        ++in_service;
-        if (find({id, broker->epoch}) && silence(*broker, now) >= options_.session_ms) ++lost;
-    }
+    const auto [in_service, lost] = count_in_service(image, [&](const metadata::Broker& broker) {
+        return find({broker.id, broker.epoch}) && silence(broker, now) >= options_.session_ms;
+    });
     return lost >= 2 && 2 * lost > in_service && !std::exchange(has_lost_majority_, true);
 }
 

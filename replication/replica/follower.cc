@@ -47,6 +47,7 @@ Effects Replica::attach_answered(const AttachReply& reply, InstantMs now) {
     if (const auto* accepted = std::get_if<Accepted>(&reply.outcome)) {
         follower->state = Follower::following;
         follower->lost = false;
+        follower->probe = 0;
         follower->told_held = follower->told_synced = follower->told_start = -1;
         start_at(std::min(accepted->start, log_.end()), e);
         follower->reported = accepted->high_watermark;
@@ -116,6 +117,7 @@ Effects Replica::taken(const Offer& offer) {
     if (follower == nullptr || offer.epoch != row_.epoch || offer.session != follower->session)
         return e;
     follower->reported = std::max(follower->reported, offer.high_watermark);
+    follower->probe = offer.probe;
     if (offer.compacted != kNotTold) follower->compacted = offer.compacted;
     start_at(std::min(offer.start, log_.end()), e);
     keep_up(*follower, e);
@@ -138,13 +140,14 @@ void Replica::keep_up(Follower& follower, Effects& e) {
     // What is not on its disk yet counts for nothing there, and is soon told with what is.
     if ((options_.durable || held == follower.told_held) && synced == follower.told_synced &&
         start == follower.told_start && compacted == follower.told_compacted &&
-        purged == follower.told_purged)
+        purged == follower.told_purged && follower.probe == follower.told_probe)
         return;
     follower.told_held = held;
     follower.told_synced = synced;
     follower.told_start = start;
     follower.told_compacted = compacted;
     follower.told_purged = purged;
+    follower.told_probe = follower.probe;
     e.send.push_back({row_.leader, Acknowledgement{.from = self_.id,
                                                    .broker_epoch = self_.epoch,
                                                    .epoch = row_.epoch,
@@ -153,7 +156,8 @@ void Replica::keep_up(Follower& follower, Effects& e) {
                                                    .synced = synced,
                                                    .start = start,
                                                    .compacted = compacted,
-                                                   .purged = purged}});
+                                                   .purged = purged,
+                                                   .probe = follower.probe}});
 }
 
 Effects Replica::leader_lost(InstantMs now) {

@@ -175,6 +175,7 @@ Effects Replica::acknowledged(const Acknowledgement& a, InstantMs now) {
     peer->synced = std::max(peer->synced, std::min(a.synced, a.held));
     peer->start = std::max(peer->start, a.start);
     peer->compacted = a.compacted;
+    peer->probe = a.probe;
     if (const Offset purged = std::min(a.purged, a.held); purged > log_.purged()) e.purged = purged;
     progressed(*leader, *peer, now);
     time_followers(*leader, now);
@@ -203,7 +204,14 @@ Offer Replica::offer(BrokerId to, Offset from) const {
             .high_watermark = high_watermark_,
             .start = log_.start(),
             .compacted = compacted(),
-            .purged = log_.purged()};
+            .purged = log_.purged(),
+            .probe = leader.probe};
+}
+
+bool Replica::is_confirmed_since(InstantMs since) const {
+    return std::ranges::all_of(std::get<Leader>(role_).peers, [since](const Peer& p) {
+        return !(p.in_isr || p.proposed) || (p.attached && p.probe > 0 && p.probe >= since);
+    });
 }
 
 void Replica::progressed(Leader& leader, Peer& peer, InstantMs now) {

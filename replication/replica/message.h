@@ -84,6 +84,7 @@ struct Offer {
     Offset start = 0;             // of the leader's log
     Offset compacted = kNotTold;  // by all replicas; see Replica::compacted
     Offset purged = 0;            // of the leader's log
+    InstantMs probe = 0;          // see Replica::probe_followers
 
     bool operator==(const Offer&) const = default;
 };
@@ -98,6 +99,7 @@ struct Acknowledgement {
     Offset start = kNotTold;  // of its log
     Offset compacted = 0;     // the same
     Offset purged = 0;        // the same
+    InstantMs probe = 0;      // of the last Offer
 
     bool operator==(const Acknowledgement&) const = default;
 };

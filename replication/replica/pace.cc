@@ -57,18 +57,19 @@ void Replica::forget_pace(Peer& peer, InstantMs now) const {
     else peer.probation = {};
 }
 
-std::vector<BrokerId> Replica::trailing_followers(InstantMs now) const {
+std::vector<std::pair<BrokerId, InstantMs>> Replica::trailing_followers(InstantMs now) const {
     const auto* leader = std::get_if<Leader>(&role_);
     if (leader == nullptr || options_.slow_ms == 0) return {};
-    std::vector<BrokerId> trailing;
+    std::vector<std::pair<BrokerId, InstantMs>> trailing;
     bool holds_up = !enough_in_sync();
     for (const Peer& peer : leader->peers) {
         if (peer.left || gone(peer.id) || base::contains(row_.offline, peer.id)) continue;
         // The measured lag swings between the follower's delay and twice that.
-        const bool is_late = lag_ms(*leader, peer, now) >= 2 * options_.slow_ms;
-        if (!is_late && (peer.attached || peer.in_isr)) return {};
+        const InstantMs late_ms = 2 * options_.slow_ms;
+        const InstantMs lag = lag_ms(*leader, peer, now);
+        if (lag < late_ms && (peer.attached || peer.in_isr)) return {};
         holds_up = holds_up || peer.in_isr;
-        trailing.push_back(peer.id);
+        trailing.emplace_back(peer.id, std::max(lag, late_ms));
     }
     if (!holds_up) trailing.clear();
     return trailing;

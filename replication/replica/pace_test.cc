@@ -177,28 +177,32 @@ TEST_F(PaceTest, ALeaderWithASlowDiskResignsOnlyIfTwoFastOnesRemain) {
     EXPECT_FALSE(sent_attach(core.set_slow(false, now))->slow_disk);
 }
 
+using Lags = std::vector<std::pair<BrokerId, InstantMs>>;
+
 TEST_F(PaceTest, FollowersTrailOnlyWhileNoneKeepsUp) {
     append(1);
     pass(900);
-    EXPECT_EQ(core.trailing_followers(now), Ids{});
+    EXPECT_EQ(core.trailing_followers(now), Lags{});
     pass(100);
-    EXPECT_EQ(core.trailing_followers(now), (Ids{b, c}));
+    EXPECT_EQ(core.trailing_followers(now), (Lags{{b, 1000}, {c, 1000}}));
+    pass(3000);
+    EXPECT_EQ(core.trailing_followers(now), (Lags{{b, 4000}, {c, 4000}}));
     acknowledge(b, 1, 1);
-    EXPECT_EQ(core.trailing_followers(now), Ids{});
+    EXPECT_EQ(core.trailing_followers(now), Lags{});
 }
 
 TEST_F(PaceTest, FollowersThatCannotAttachTrailWhileTooFewAreInSync) {
     for (const auto follower : {b, c}) core.follower_lost(follower);
     auto alone = row(1, 2, {me});
     core.assign(alone, now);
-    EXPECT_EQ(core.trailing_followers(now), (Ids{b, c}));
+    EXPECT_EQ(core.trailing_followers(now), (Lags{{b, 1000}, {c, 1000}}));
     EXPECT_FALSE(core.at_rest());
     alone.brokers[c].active = false;
     core.assign(alone, now);
-    EXPECT_EQ(core.trailing_followers(now), Ids{b});
+    EXPECT_EQ(core.trailing_followers(now), (Lags{{b, 1000}}));
     alone.min_isr = 1;
     core.assign(alone, now);
-    EXPECT_EQ(core.trailing_followers(now), Ids{});
+    EXPECT_EQ(core.trailing_followers(now), Lags{});
 }
 
 }  // namespace

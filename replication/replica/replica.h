@@ -201,6 +201,11 @@ class Replica {
     Effects follower_lost(BrokerId);
     /// What goes before records that begin at `from`; for a follower that is attached.
     Offer offer(BrokerId to, Offset from) const;
+    /// The next offers carry this time, and each follower returns it while it still follows.
+    void probe_followers(InstantMs now) { std::get<Leader>(role_).probe = now; }
+    /// Whether all who may be in the ISR have returned a probe of that time or a later one. Then
+    /// none of them led at that time. Leaders only.
+    bool is_confirmed_since(InstantMs) const;
 
     // ---------------------------------------------------------------------------- as a follower
     Effects attach_answered(const AttachReply&, InstantMs now);
@@ -248,8 +253,8 @@ class Replica {
     /// Resigning because it is slow.
     bool demoted() const { return slow_ && resigns(); }
     /// The followers of a leader that none of them keeps up with, if that holds up acks=all. Only
-    /// the controller can tell whose fault that is.
-    std::vector<BrokerId> trailing_followers(InstantMs now) const;
+    /// the controller can tell whose fault that is. Each comes with its lag.
+    std::vector<std::pair<BrokerId, InstantMs>> trailing_followers(InstantMs now) const;
     /// Whether a log that was incomplete has caught up, or is the partition's log by election.
     bool log_is_complete() const;
     /// Where this leader's epoch began. Leaders only.
@@ -277,6 +282,7 @@ class Replica {
         Offset synced = -1;
         Offset start = kNotTold;
         Offset compacted = 0;
+        InstantMs probe = 0;  // the last that it returned
         /// When it was last known to have all there was. To find that out, the end of the log is
         /// marked now and then, and the time: it had all there was then once it gets there.
         std::optional<InstantMs> caught_up;
@@ -300,6 +306,7 @@ class Replica {
         std::optional<Pending> pending;  // at most one, sent again until the row answers
         InstantMs propose_from = 0;      // not before
         InstantMs timed_at = 0;          // the followers, last
+        InstantMs probe = 0;
     };
     struct Follower {
         enum State { asking, cutting, following };
@@ -312,6 +319,8 @@ class Replica {
         Offset told_start = -1;
         Offset told_compacted = -1;
         Offset told_purged = -1;
+        InstantMs probe = 0;
+        InstantMs told_probe = 0;
         Offset compacted = kNotTold;  // by all
         bool released = false;        // the leader has ended its epoch
         bool lost = false;            // the stream broke, and no Attach was accepted since

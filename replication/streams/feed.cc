@@ -99,11 +99,7 @@ void Feed::grown(const base::TopicPartition& id) {
         queue(entry);
         return on_ready_();
     }
-    const bool news = entry.told < here->replica().high_watermark() ||
-                      entry.told_start < here->log().start() ||
-                      entry.told_purged < here->log().compaction().purged() ||
-                      tells_compacted(entry, here->replica().compacted());
-    if (!news || entry.watermark_due) return;
+    if (entry.watermark_due || !has_news(entry, here->replica().offer(to_, entry.next))) return;
     entry.watermark_due = true;
     watermarks_.push_back(id);
     tell_watermarks_later();
@@ -115,9 +111,12 @@ void Feed::tell_watermarks_later() {
     watermark_timer_ = world_.home.after(options_.watermark_pause, [this] { tell_watermarks(); });
 }
 
-/// What is not known any more holds all the same.
-bool Feed::tells_compacted(const Entry& entry, base::Offset by_all) {
-    return by_all != replica::kNotTold && by_all != entry.told_compacted;
+bool Feed::has_news(const Entry& entry, const replica::Offer& offer) {
+    // The last compacted offset still holds when the leader no longer knows one.
+    const bool is_compacted =
+        offer.compacted != replica::kNotTold && offer.compacted != entry.told_compacted;
+    return offer.high_watermark > entry.told || offer.start > entry.told_start ||
+           offer.purged > entry.told_purged || offer.probe > entry.told_probe || is_compacted;
 }
 
 void Feed::queue_watermarks() {
@@ -174,9 +173,7 @@ void Feed::add(Entry& entry, size_t most_bytes, Message& out) {
     if (entry.catching_up) return;
     const base::View batches = *chunk ? (*chunk)->bytes.bytes() : base::View();
     const auto offer = here->replica().offer(to_, entry.next);
-    if (batches.empty() && offer.high_watermark <= entry.told && offer.start <= entry.told_start &&
-        offer.purged <= entry.told_purged && !tells_compacted(entry, offer.compacted))
-        return;
+    if (batches.empty() && !has_news(entry, offer)) return;
     out.add_header(encode_header(entry.id, offer, batches.size()));
     if (*chunk) {
         out.close_header();
@@ -186,6 +183,7 @@ void Feed::add(Entry& entry, size_t most_bytes, Message& out) {
     entry.told = offer.high_watermark;
     entry.told_start = offer.start;
     entry.told_purged = offer.purged;
+    entry.told_probe = offer.probe;
     if (offer.compacted != replica::kNotTold) entry.told_compacted = offer.compacted;
     if (entry.next < here->log().end()) queue(entry);
 }

@@ -90,6 +90,7 @@ class Feed {
         base::Offset told_start = 0;
         base::Offset told_compacted = replica::kNotTold;  // by all replicas
         base::Offset told_purged = 0;
+        base::InstantMs told_probe = 0;
         enum { unknown, near, far } distance = unknown;
         std::optional<uint64_t> log_bytes;  // at its last read that yielded
         bool queued = false;
@@ -123,7 +124,8 @@ class Feed {
     bool others_want(const Entry&, const Chunk&) const;
     void fail(const Entry&, const base::Status&);
     void retry_failed();
-    static bool tells_compacted(const Entry&, base::Offset by_all);
+    /// Whether the offer is worth sending without records.
+    static bool has_news(const Entry&, const replica::Offer&);
     void queue_watermarks();
     void tell_watermarks();
     void tell_watermarks_later();

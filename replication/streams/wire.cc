@@ -238,6 +238,9 @@ base::Status read_acknowledgement(base::View content, base::BrokerId from,
             case varint_tag(Fields::kPurgedFieldNumber):
                 out.purged = fields.int64();
                 break;
+            case varint_tag(Fields::kProbeFieldNumber):
+                out.probe = fields.int64();
+                break;
             default:
                 break;
         }
@@ -286,6 +289,9 @@ base::Status read_records(base::View content, LeaderMessage& message) {
             case varint_tag(v1::Records::kPurgedFieldNumber):
                 offer.purged = fields.int64();
                 break;
+            case varint_tag(v1::Records::kProbeFieldNumber):
+                offer.probe = fields.int64();
+                break;
             default:
                 break;
         }
@@ -327,6 +333,7 @@ std::string encode(const FollowerMessage& message) {
             body.put_even_zero(Fields::kStartFieldNumber, ack.start);
         body.put(Fields::kCompactedFieldNumber, ack.compacted);
         body.put(Fields::kPurgedFieldNumber, ack.purged);
+        body.put(Fields::kProbeFieldNumber, ack.probe);
         ShortMessage part;
         part.put_message(v1::FollowerMessage::kAcknowledgementsFieldNumber, body);
         out += part.text();
@@ -362,6 +369,7 @@ std::string encode_header(const TopicPartition& id, const replica::Offer& offer,
     if (offer.compacted != replica::kNotTold)
         body.put_even_zero(Fields::kCompactedFieldNumber, offer.compacted);
     body.put(Fields::kPurgedFieldNumber, offer.purged);
+    body.put(Fields::kProbeFieldNumber, offer.probe);
     if (bytes > 0) body.put_length(Fields::kBatchesFieldNumber, bytes);
     ShortMessage out;
     out.put_message(v1::LeaderMessage::kRecordsFieldNumber, body, bytes);

@@ -109,8 +109,9 @@ TEST(StreamsWireTest, AnAcknowledgementIsReadByItsFieldNumbers) {
     ack.set_start(16);
     ack.set_compacted(17);
     ack.set_purged(18);
+    ack.set_probe(19);
     EXPECT_EQ(read().value().acknowledgements,
-              (Parts{{kB, {{2}, 11, 12, 13, 14, 15, 16, 17, 18}}}));
+              (Parts{{kB, {{2}, 11, 12, 13, 14, 15, 16, 17, 18, 19}}}));
     ack.set_start(replica::kNotTold);
     EXPECT_FALSE(read().ok());
 }

@@ -1,7 +1,7 @@
 # Whole nodes on fake time, disks and network.
 add_library(cluster_sim_parts OBJECT
-    broker.cc checks.cc clock.cc cluster.cc disk.cc fiber.cc machine.cc network.cc process.cc producer.cc scenario.cc
-    streams.cc)
+    broker.cc bucket.cc checks.cc clock.cc cluster.cc disk.cc fiber.cc machine.cc network.cc process.cc producer.cc
+    readers.cc scenario.cc streams.cc)
 moldau_together(cluster_sim_parts APART checks.cc scenario.cc)
 moldau_use_headers(cluster_sim_parts moldau_headers)
 target_link_libraries(cluster_sim_parts PUBLIC moldau_options moldau_sim moldau_broker)

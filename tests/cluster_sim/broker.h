@@ -8,6 +8,7 @@
 #include "broker/replicas/metadata_follower.h"
 #include "broker/replicas/testing.h"
 #include "broker/shard/local.h"
+#include "broker/tiering/tiers.h"
 #include "replication/partitions.h"
 #include "services/groups/coordinators.h"
 #include "services/share/state/coordinators.h"
@@ -32,7 +33,7 @@ class Broker {
         std::function<Streams*(int)> find_streams;
     };
     /// On a thread of the process, as it reads the disk.
-    explicit Broker(const Surroundings&);
+    Broker(const Surroundings&, broker::BucketSetup);
     /// Only after the process was killed.
     ~Broker();
 
@@ -44,12 +45,14 @@ class Broker {
     /// The metadata that it gives to clients.
     const metadata::ImagePtr& image() const { return locals_.front()->image; }
     const std::vector<kafka::Degradation>& degradations() const { return health_.degradations(); }
+    bool has_session() const { return io::monotonic_clock() < session_end_; }
 
   private:
     void enter_service(int64_t epoch);
 
     const Surroundings around_;
     std::vector<std::unique_ptr<broker::Local>> locals_;
+    broker::Tiers tiers_;
     replication::Partitions partitions_;
     Streams streams_;
     broker::IsrChanges isr_changes_;
@@ -62,6 +65,7 @@ class Broker {
     broker::MetadataFollower follower_;
     broker::Health health_;
     broker::Registration registration_;
+    InstantMs session_end_ = 0;
 };
 
 }  // namespace cluster_sim

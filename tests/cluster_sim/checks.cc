@@ -3,9 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/contains.h"
 #include "common/base/sim/exemption.h"
-#include "common/kafka/records/batch.h"
 #include "common/metadata/partition_state.h"
-#include "replication/streams/chunks.h"
 
 namespace cluster_sim {
 
@@ -14,7 +12,9 @@ namespace {
 using absl::StrCat;
 
 constexpr InstantMs kCheckIntervalMs = 500;
+constexpr InstantMs kReadMs = 100;
 constexpr InstantMs kProgressMs = 20'000;
+constexpr InstantMs kLagMaxMs = 30'000;  // replica.lag.time.max.ms
 /// A restart, an election and a new epoch take some twenty syncs, one after the other.
 constexpr InstantMs kSyncsToRecover = 25;
 /// The longest probation, and the time to catch up.
@@ -22,6 +22,12 @@ constexpr InstantMs kRejoinMs = 330'000;
 
 base::sim::Exemption only_sick_replicas_complete(
     "partitions stood still because only sick replicas had all committed records", 10);
+/// A slow follower is dropped early only if two replicas remain. Otherwise it is as in Kafka.
+base::sim::Exemption last_replica_waits(
+    "partitions waited for replica.lag.time.max.ms to go on with a single replica", 2);
+/// The controller does not wait for a broker that has a session before it moves a leadership.
+base::sim::Exemption deposed_in_session(
+    "runs with an old end offset from a leader that still had its session", 10);
 /// With several faults, or with random losses, the two runs soon part, and either may be unlucky.
 base::sim::Exemption unlucky_outages(
     "longer outages with the defences under overlapping faults or losses", 15);
@@ -76,23 +82,28 @@ class ProgressCheck {
         const InstantMs acknowledged_at = cluster_.producer(index).acknowledged().back().at;
         const InstantMs from = std::max(since_, cluster_.since_start(acknowledged_at));
         const InstantMs now = cluster_.now();
-        if (replicas < topic.min_isr ||
-            now - from <= progress_bound_ms(cluster_.scenario(), from, now))
-            return std::nullopt;
+        const InstantMs overdue_ms = now - from - progress_bound_ms(cluster_.scenario(), from, now);
+        if (replicas < topic.min_isr || overdue_ms <= 0) return std::nullopt;
         const auto* row = cluster_.row(index);
         const bool has_candidate = row && count_working(metadata::plain_ids(row->isr)) +
                                                   count_working(metadata::plain_ids(row->elr)) >
                                               0;
-        if (has_candidate || replicas == std::ssize(topic.replicas))
-            return StrCat("3: t", index, " has acknowledged nothing from ", from, " to ", now);
-        if (exempted_.insert(index).second) only_sick_replicas_complete.apply();
+        if (!has_candidate && replicas < std::ssize(topic.replicas))
+            return exempt(index, only_sick_replicas_complete);
+        if (replicas == 1 && topic.replicas.size() > 1 && overdue_ms <= kLagMaxMs)
+            return exempt(index, last_replica_waits);
+        return StrCat("3: t", index, " has acknowledged nothing from ", from, " to ", now);
+    }
+
+    Violation exempt(size_t topic, base::sim::Exemption& exemption) {
+        if (exempted_.emplace(topic, &exemption).second) exemption.apply();
         return std::nullopt;
     }
 
     Cluster& cluster_;
     std::set<int> working_;
     InstantMs since_ = 0;
-    std::set<size_t> exempted_;
+    std::set<std::pair<size_t, const base::sim::Exemption*>> exempted_;
 };
 
 bool is_in_full_strength(Cluster& cluster) {
@@ -107,38 +118,72 @@ bool is_in_full_strength(Cluster& cluster) {
     return true;
 }
 
-/// The sequence numbers in a replica's log, by offset.
-std::vector<int32_t> sequences_on(Broker& broker, const base::TopicId& topic) {
+/// Runs `work` on the broker's shard, and then lets some time pass.
+void with_partition(Cluster& cluster, int id, size_t index,
+                    const std::function<void(const replication::Partition&)>& work) {
+    Broker& broker = *cluster.machine(id).broker();
+    broker.shard().post([&] {
+        const auto partition = broker.partitions().find({cluster.producer(index).topic(), 0});
+        CHECK(partition.ok()) << partition.error().message;
+        work(**partition);
+    });
+    cluster.run_until(cluster.now() + kReadMs);
+}
+
+/// The record with sequence number n has offset n. `sequences` begin at offset `start`.
+Violation check_records(const Producer& producer, base::Offset start,
+                        const std::vector<int32_t>& sequences, const std::string& place) {
+    const base::Offset end = start + std::ssize(sequences);
+    if (end != std::ssize(producer.acknowledged()))
+        return StrCat("1: ", place, " ends at ", end, ", but acknowledged ",
+                      producer.acknowledged().size());
+    for (base::Offset offset = start; offset < end; ++offset)
+        if (sequences[static_cast<size_t>(offset - start)] != offset ||
+            producer.acknowledged()[static_cast<size_t>(offset)].offset != offset)
+            return StrCat("2: record ", offset, " is out of place in ", place);
+    return std::nullopt;
+}
+
+/// Invariants 1 and 2, for a consumer that also reads from the bucket.
+Violation check_consumer(Cluster& cluster, size_t index) {
+    constexpr InstantMs patience_ms = 30'000;
+    const Producer& producer = cluster.producer(index);
     std::vector<int32_t> sequences;
-    const auto partition = broker.partitions().find({topic, 0});
-    CHECK(partition.ok()) << partition.error().message;
-    const storage::Log& log = (*partition)->log();
-    while (std::ssize(sequences) < log.end()) {
-        const auto read = log.read(std::ssize(sequences), log.end(), 1, true);
-        CHECK(read.ok()) << read.status();
-        sequences.push_back(
-            kafka::BatchView(replication::streams::load(*read)->bytes()).base_sequence());
-    }
-    return sequences;
+    for (InstantMs progress_at = cluster.now(); sequences.size() < producer.acknowledged().size() &&
+                                                cluster.now() - progress_at < patience_ms;)
+        with_partition(cluster, cluster.row(index)->leader.value, index, [&](const auto& leader) {
+            const size_t before = sequences.size();
+            consume(leader, sequences);
+            if (sequences.size() > before) progress_at = cluster.now();
+        });
+    return check_records(producer, 0, sequences, StrCat("t", index, " at a consumer"));
 }
 
 /// Invariants 1 and 2.
 Violation check_logs(Cluster& cluster, size_t index) {
     const Producer& producer = cluster.producer(index);
+    const Topic& topic = cluster.scenario().topics[index];
     if (!producer.is_idle()) return StrCat("3: t", index, " does not acknowledge its last records");
-    for (const int id : cluster.scenario().topics[index].replicas) {
-        std::vector<int32_t> sequences;
-        Broker& broker = *cluster.machine(id).broker();
-        broker.shard().post([&] { sequences = sequences_on(broker, producer.topic()); });
-        cluster.run_until(cluster.now() + kCheckIntervalMs);
-        if (sequences.size() != producer.acknowledged().size())
-            return StrCat("1: t", index, " has ", sequences.size(), " records on broker ", id,
-                          ", but acknowledged ", producer.acknowledged().size());
-        for (size_t i = 0; i < sequences.size(); ++i)
-            if (std::cmp_not_equal(sequences[i], i) ||
-                std::cmp_not_equal(producer.acknowledged()[i].offset, i))
-                return StrCat("2: record ", i, " of t", index, " is out of place on broker ", id);
+    for (const int id : topic.replicas) {
+        Violation violation = StrCat("3: broker ", id, " does not respond");
+        with_partition(cluster, id, index, [&](const replication::Partition& replica) {
+            violation =
+                check_records(producer, topic.is_tiered ? replica.log().start() : 0,
+                              local_sequences(replica), StrCat("t", index, " on broker ", id));
+        });
+        if (violation) return violation;
     }
+    return topic.is_tiered ? check_consumer(cluster, index) : std::nullopt;
+}
+
+/// Invariant 7.
+Violation check_end_offsets(const Cluster& cluster) {
+    const auto& stale_ends = cluster.watcher().stale_ends();
+    for (const auto& stale : stale_ends)
+        if (!stale.had_session)
+            return StrCat("7: broker ", stale.broker, " returned an old end offset at ",
+                          cluster.since_start(stale.at));
+    if (!stale_ends.empty()) deposed_in_session.apply();
     return std::nullopt;
 }
 
@@ -193,6 +238,7 @@ Violation run_and_check(Cluster& cluster, Defences defences) {
     cluster.run_until(cluster.now() + 5000);
     for (size_t i = 0; i < scenario.topics.size(); ++i)
         if (auto violation = check_logs(cluster, i)) return violation;
+    if (auto violation = check_end_offsets(cluster)) return violation;
     if (defences == Defences::on && scenario.is_shared_by_all) return check_leaders_stayed(cluster);
     return std::nullopt;
 }

@@ -8,8 +8,8 @@ namespace cluster_sim {
 
 using Violation = std::optional<std::string>;
 
-/// Runs the cluster through its faults and until it has recovered, and checks invariants 1 to 5 of
-/// docs/testing.md#invariants-of-a-cluster. With the defences off only safety is checked.
+/// Runs the cluster through its faults and until it has recovered, and checks invariants 1 to 5 and
+/// 7 of docs/testing.md#invariants-of-a-cluster. With the defences off only safety is checked.
 Violation run_and_check(Cluster&, Defences);
 
 struct Totals {

@@ -32,6 +32,8 @@ broker::Settings settings_of(int id, const Scenario& scenario, Defences defences
     settings.log_dirs = {"/data"};
     settings.metadata_dir = "/data";
     settings.static_configs["balancer.enable"] = "false";
+    settings.static_configs["remote.log.storage.system.enable"] = "true";
+    settings.retention_check = milliseconds(5000);
     if (defences == Defences::on) return settings;
     settings.cluster.session = milliseconds(9000);
     settings.cluster.stall = std::chrono::hours(1);
@@ -73,8 +75,8 @@ Cluster::~Cluster() {
 void Cluster::found(Defences defences) {
     raft::Configuration configuration;
     for (int id = 0; id < scenario_.machines(); ++id) {
-        machines_.push_back(
-            std::make_unique<Machine>(network_, machines_, settings_of(id, scenario_, defences)));
+        machines_.push_back(std::make_unique<Machine>(network_, bucket_, machines_,
+                                                      settings_of(id, scenario_, defences)));
         auto& members =
             base::contains(scenario_.voters, id) ? configuration.voters : configuration.learners;
         members[machine(id).member()] = std::to_string(id);
@@ -100,6 +102,11 @@ void Cluster::create_topics() {
         entry.replication_factor = -1;
         entry.assignments = {{0, topic.replicas}};
         entry.configs = {{"min.insync.replicas", std::to_string(topic.min_isr)}};
+        if (!topic.is_tiered) continue;
+        entry.configs.insert(entry.configs.end(), {{"remote.storage.enable", "true"},
+                                                   {"segment.bytes", "2048"},
+                                                   {"local.retention.bytes", "1"},
+                                                   {"file.delete.delay.ms", "0"}});
     }
     machine(0).link()->ask(request, milliseconds(10'000), machine(0).home(),
                            [this](const auto& outcome) {
@@ -125,7 +132,10 @@ void Cluster::run_until(InstantMs ms) {
 void Cluster::tick() {
     world_.after(Producer::kIntervalMs, [this] { tick(); });
     for (auto& one : machines_) one->dial_peers();
-    for (auto& one : producers_) one.tick(produces_);
+    for (auto& one : producers_) {
+        one.tick(produces_);
+        watcher_.tick(one);
+    }
 }
 
 std::optional<int> Cluster::active_controller() {

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "tests/cluster_sim/clock.h"
-#include "tests/cluster_sim/producer.h"
+#include "tests/cluster_sim/readers.h"
 #include "tests/cluster_sim/scenario.h"
 
 namespace cluster_sim {
@@ -31,6 +31,7 @@ class Cluster {
     Machine& machine(int id) { return *machines_.at(static_cast<size_t>(id)); }
     std::optional<int> active_controller();
     const Producer& producer(size_t topic) const { return producers_.at(topic); }
+    const Watcher& watcher() const { return watcher_; }
     /// Null while no broker has metadata.
     const metadata::Partition* row(size_t topic) {
         return newest_row(machines_, producer(topic).topic());
@@ -52,8 +53,10 @@ class Cluster {
     World world_;
     const FakeClock clock_{world_};
     Network network_;
+    Bucket bucket_{world_};
     Machines machines_;
     std::deque<Producer> producers_;
+    Watcher watcher_{world_, machines_};
     bool produces_ = true;
     InstantMs began_at_ = 0;
 };

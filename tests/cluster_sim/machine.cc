@@ -8,8 +8,8 @@ namespace cluster_sim {
 using controller::rpc::Call;
 using controller::rpc::CallResult;
 
-Machine::Machine(Network& network, Machines& all, broker::Settings settings)
-    : network_(network), all_(all), settings_(std::move(settings)) {
+Machine::Machine(Network& network, Bucket& bucket, Machines& all, broker::Settings settings)
+    : network_(network), bucket_(bucket), all_(all), settings_(std::move(settings)) {
     CHECK(disk_->make_directories(settings_.log_dirs.front()).ok());
     CHECK(disk_->sync_directory("/").ok());
 }
@@ -76,7 +76,8 @@ void Machine::open() {
     };
     node.broker = std::make_unique<Broker>(
         Broker::Surroundings{settings_, network_, home(), *node.shards, *node.disk, *node.store,
-                             *node.service, *node.link, find_streams});
+                             *node.service, *node.link, find_streams},
+        broker::BucketSetup{true, node.process.start_threads(2), bucket_.connect(), {}});
     node.broker->join();
 }
 

@@ -5,6 +5,7 @@
 #include "common/io/memory_disk.h"
 #include "storage/store/memory_store.h"
 #include "tests/cluster_sim/broker.h"
+#include "tests/cluster_sim/bucket.h"
 #include "tests/cluster_sim/disk.h"
 
 namespace cluster_sim {
@@ -17,7 +18,7 @@ using Machines = std::vector<std::unique_ptr<Machine>>;
 /// network.
 class Machine final : private controller::rpc::CallSender {
   public:
-    Machine(Network&, Machines& all, broker::Settings);
+    Machine(Network&, Bucket&, Machines& all, broker::Settings);
     ~Machine() override;
 
     int id() const { return settings_.id.value; }
@@ -78,6 +79,7 @@ class Machine final : private controller::rpc::CallSender {
     void finish_call(uint64_t number, base::Result<controller::rpc::CallResult>);
 
     Network& network_;
+    Bucket& bucket_;
     Machines& all_;
     const broker::Settings settings_;
     DiskCondition disk_condition_;

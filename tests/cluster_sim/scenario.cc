@@ -91,6 +91,24 @@ std::vector<Fault> draw_election_on_slow_disks(World& world, const Scenario& sce
              60'000}};
 }
 
+void draw_faults(World& world, Scenario& out) {
+    out.is_shared_by_all = world.chance(15);
+    if (out.is_shared_by_all) {
+        out.faults = {draw_shared_fault(world, out)};
+        return;
+    }
+    if (world.chance(8)) {
+        out.faults = draw_election_on_slow_disks(world, out);
+        return;
+    }
+    for (int64_t left = between(world, 1, 3); left > 0; --left) {
+        const auto kind = static_cast<Fault::Kind>(world.below(Fault::lossy + 1));
+        Fault fault = draw_fault(world, kind, draw_targets(world, out));
+        if (fault.is_of_links() && world.chance(25)) fault.peers = {any_of(world, out.machines())};
+        out.faults.push_back(std::move(fault));
+    }
+}
+
 }  // namespace
 
 std::string describe(const Fault& fault) {
@@ -110,7 +128,8 @@ std::string describe(const Scenario& scenario) {
         absl::StrCat(scenario.brokers, " brokers, voters ", absl::StrJoin(scenario.voters, ","));
     for (size_t i = 0; i < scenario.topics.size(); ++i)
         absl::StrAppend(&out, ", t", i, " on ", absl::StrJoin(scenario.topics[i].replicas, ","),
-                        " min ", scenario.topics[i].min_isr);
+                        " min ", scenario.topics[i].min_isr,
+                        scenario.topics[i].is_tiered ? " tiered" : "");
     for (const Fault& fault : scenario.faults) absl::StrAppend(&out, "; ", describe(fault));
     return out;
 }
@@ -127,21 +146,8 @@ Scenario draw_scenario(uint64_t seed) {
     World world(seed, false);
     Scenario out;
     draw_cluster(world, out);
-    out.is_shared_by_all = world.chance(15);
-    if (out.is_shared_by_all) {
-        out.faults = {draw_shared_fault(world, out)};
-        return out;
-    }
-    if (world.chance(8)) {
-        out.faults = draw_election_on_slow_disks(world, out);
-        return out;
-    }
-    for (int64_t left = between(world, 1, 3); left > 0; --left) {
-        const auto kind = static_cast<Fault::Kind>(world.below(Fault::lossy + 1));
-        Fault fault = draw_fault(world, kind, draw_targets(world, out));
-        if (fault.is_of_links() && world.chance(25)) fault.peers = {any_of(world, out.machines())};
-        out.faults.push_back(std::move(fault));
-    }
+    draw_faults(world, out);
+    if (world.chance(50)) out.topics[world.draw() % out.topics.size()].is_tiered = true;
     return out;
 }
 

@@ -47,6 +47,7 @@ std::string describe(const Fault&);
 struct Topic {
     std::vector<int> replicas;
     int min_isr = 2;
+    bool is_tiered = false;  // only its active segment stays on disk
 };
 
 /// A cluster and what happens to it. Brokers have the ids from 0 on.

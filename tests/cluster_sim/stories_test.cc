@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/contains.h"
+#include "common/metadata/tier.h"
 #include "tests/cluster_sim/checks.h"
 
 namespace cluster_sim {
@@ -157,6 +158,24 @@ TEST_P(Story, AControllerThatIsCutFromTheBrokersHandsOver) {
            .faults = {{Fault::cut, {kController}, 0, 40'000, 0, 0, 0, {0, 1, 2}},
                       {Fault::crash, {0}, 10'000, 30'000}}});
     EXPECT_LT(longest_wait_ms(0, 30'000), 1000);
+}
+
+/// Its streams to the followers break only seconds after another broker leads.
+TEST_P(Story, ADeposedLeaderReturnsNoOldEndOffset) {
+    begin({.voters = {3},
+           .faults = {{Fault::cut, {0}, 0, 30'000, 0, 0, 0, {3}},
+                      {Fault::cut, {0}, 2500, 27'500, 0, 0, 0, {1, 2}}}});
+    cluster->run_until(30'000);
+    EXPECT_TRUE(cluster->watcher().stale_ends().empty());
+}
+
+TEST_P(Story, AReplicaThatWasAwayRejoinsATieredPartition) {
+    begin({.topics = {{{0, 1, 2}, 2, true}},
+           .faults = {{Fault::crash, {1}, 0, 40'000}, {Fault::power_loss, {0}, 45'000, 10'000}}});
+    cluster->run_until(50'000);
+    const auto& topic = *cluster->machine(1).broker()->image()->topic("t0");
+    EXPECT_TRUE(metadata::tier_of(topic, 0).has_records());
+    EXPECT_EQ(cluster->row(0)->leader.value, 1);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Story, testing::Range<uint64_t>(1, 6));

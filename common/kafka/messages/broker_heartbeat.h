@@ -13,12 +13,23 @@ inline constexpr uint32_t judge_tag = 10'001;
 
 /// What a broker reports to the controller's judge. Specific to Moldau.
 struct BrokerSymptoms {
+    struct Follower {
+        int32_t id = 0;
+        int64_t lag_ms = 0;
+
+        static void fields(auto& m, auto& f) {
+            f("id", m.id);
+            f("lag_ms", m.lag_ms);
+        }
+        bool operator==(const Follower&) const = default;
+    };
+
     int32_t interval_ms = 0;  // between its heartbeats; 0 from releases up to 0.4.0
     /// The longest that it has waited for a disk or an event loop since its last heartbeat.
     int32_t wait_ms = 0;
     bool stalled = false;  // it sets want_fence only because such a wait lasts too long
     /// The followers of those partitions in which no follower keeps up with this broker.
-    std::vector<int32_t> trailing_followers = {};
+    std::vector<Follower> trailing_followers = {};
     /// The leaders that send it so many records that their links may be saturated, but do work.
     std::vector<int32_t> busy_leaders = {};
 
