@@ -20,6 +20,8 @@ using base::InstantMs;
 /// with it.
 constexpr int64_t kDemoteAfter = 12;
 constexpr int64_t kMaxEpisode = 9;
+/// Followers are seen to trail only once they are far behind, and then only part of the time.
+constexpr int64_t kNetworkWeight = 2;
 constexpr base::Backoff kDemotionPeriods{10'000, 300'000};
 /// Brokers that stall together report the end of it up to a heartbeat or two apart.
 constexpr InstantMs kWaitMemoryMs = 1500;
@@ -96,7 +98,7 @@ void Judge::add_time(Case& broker, bool counts, InstantMs elapsed_ms) {
     if (!broker.is_sick()) {
         broker.lateness.add_timely(elapsed_ms);
     } else if (counts) {
-        broker.lateness.add_late(broker.has_slow_network ? elapsed_ms
+        broker.lateness.add_late(broker.has_slow_network ? kNetworkWeight * elapsed_ms
                                                          : std::max<InstantMs>(new_ms, 0));
         broker.lateness.limit_to(kDemoteAfter * slow_ms_);
         if (broker.lateness.sum() == kDemoteAfter * slow_ms_) {

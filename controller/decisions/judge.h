@@ -21,8 +21,8 @@ namespace controller {
 /// - A broker that stalls or has a slow network, and is not fenced, loses those leaderships that
 ///   healthy replicas can take over.
 /// - A broker that is sick for more than a third of the time is demoted: its replicas leave the
-/// ISRs
-///   that can spare them. That ends after a healthy period, which doubles with each relapse.
+///   ISRs that can spare them. That ends after a healthy period, which doubles with each relapse.
+///   Time with a slow network counts double.
 class Judge {
   public:
     /// `slow_ms` is replica.slow.threshold.ms. With 0, no broker is demoted.
@@ -53,8 +53,8 @@ class Judge {
         base::InstantMs waited_at = 0;
         base::InstantMs silence_ms = 0;  // 0 while its heartbeats are on time
         bool has_slow_network = false;
-        base::InstantMs episode_ms =
-            0;  // of its current stall or silence, as far as it has counted
+        /// The part of its current stall or silence that has been counted.
+        base::InstantMs episode_ms = 0;
         base::Lateness lateness;
         base::Probation probation;
         kafka::BrokerDemotion demotion;

@@ -138,7 +138,7 @@ TEST_F(JudgeTest, BrokersOfOlderReleasesAreJudgedByTheirSyncTimes) {
 
 TEST_F(JudgeTest, ALeaderThatTwoHealthyFollowersTrailIsReplaced) {
     beats[0].symptoms.trailing_followers = {{1, 1000}, {2, 1000}};
-    pass(5000);
+    pass(2000);
     EXPECT_FALSE(sentence(k0));
     ASSERT_EQ(leader(), k0);
     pass(1000);
