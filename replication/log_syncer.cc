@@ -66,7 +66,9 @@ void LogSyncer::start() {
     if (shared) shared->record_unshared_sync(bytes, shard_.now());
     if (const auto first = dir_ ? dir_->new_log_syncs() : nullptr; first && first->accepts(*sync))
         return first->add(shard_, *std::move(sync), std::move(done));
-    auto run = [sync = *std::move(sync), done = std::move(done), &shard = shard_]() mutable {
+    auto run = [sync = *std::move(sync), done = std::move(done), &shard = shard_, shared, bytes,
+                queued_at = io::monotonic_clock()]() mutable {
+        const base::InstantMs started_at = io::monotonic_clock();
         const auto began = std::chrono::steady_clock::now();
         const auto status = sync.run();
         const auto took = std::chrono::duration_cast<std::chrono::microseconds>(
@@ -74,6 +76,7 @@ void LogSyncer::start() {
         shard.post([sync = std::move(sync), done = std::move(done), status, took] {
             done(sync, status, took);
         });
+        if (shared) shared->record_unshared_wait(bytes, started_at - queued_at, started_at);
     };
     if (dir_) dir_->run_sync(std::move(run));
     else shards_.block(std::move(run));

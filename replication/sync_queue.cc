@@ -12,6 +12,7 @@ namespace {
 
 // The rate of unshared syncs below which sharing makes no noticeable difference.
 constexpr int min_syncs_per_second = 100;
+constexpr base::InstantMs max_thread_wait_ms = 500;
 constexpr base::InstantMs second_ms = 1000;
 constexpr base::InstantMs prepare_retry_ms = 60'000;
 
@@ -93,6 +94,16 @@ void SyncQueue::record_unshared_sync(uint64_t bytes, base::InstantMs now) {
         prepare_from_ = now + prepare_retry_ms;
     }
     shards_.block([self = shared_from_this()] { self->prepare(); });
+}
+
+void SyncQueue::record_unshared_wait(uint64_t bytes, base::InstantMs wait_ms, base::InstantMs now) {
+    if (bytes == 0 || wait_ms < max_thread_wait_ms || !shared_sync_->would_accept(bytes)) return;
+    {
+        const std::lock_guard lock(mutex_);
+        if (now < prepare_from_) return;
+        prepare_from_ = now + prepare_retry_ms;
+    }
+    prepare();  // right here, because the pool's queue is long
 }
 
 void SyncQueue::prepare() {

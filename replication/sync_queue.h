@@ -42,6 +42,9 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     void add(io::Shard&, storage::Sync, Done done);
     /// Reports a sync that ran outside the queue. Many of these trigger SharedSync::prepare().
     void record_unshared_sync(uint64_t bytes, base::InstantMs now);
+    /// Reports how long such a sync has waited for a thread. A long wait triggers it too, as a slow
+    /// disk never runs many. Call it on the pool, where it may block.
+    void record_unshared_wait(uint64_t bytes, base::InstantMs wait_ms, base::InstantMs now);
     /// Call periodically, as logs are compacted and scrubbed only where they were written back.
     void write_back_soon() { request(write_back_); }
     /// Call before closing the logs, which then need no individual syncs. Blocks.

@@ -261,6 +261,17 @@ TEST_F(SyncQueueTest, ManySmallUnsharedSyncsTriggerPrepare) {
     EXPECT_EQ(sync_unshared(1000, 1, 70'000), 2);
 }
 
+TEST_F(SyncQueueTest, ASmallSyncThatWaitsLongForAThreadTriggersPrepare) {
+    queue->record_unshared_wait(1, 499, 5000);
+    queue->record_unshared_wait(0, 500, 5000);
+    queue->record_unshared_wait(101, 500, 5000);
+    EXPECT_EQ(groups->prepared, 0);
+    groups->outcome = base::exhausted("no space left");
+    queue->record_unshared_wait(1, 500, 5000);
+    queue->record_unshared_wait(1, 500, 6000);
+    EXPECT_EQ(groups->prepared, 1);
+}
+
 TEST_F(SyncQueueTest, AShutdownWritesBackWithoutPauses) {
     EXPECT_TRUE(queue->write_back().ok());
     EXPECT_EQ(groups->urgent_write_backs, 1);

@@ -201,6 +201,12 @@ Judge::Sentence Judge::sentence(const State& state, BrokerId id, int64_t index) 
                                     (broker.symptoms.stalled ? " stalls" : " has a slow network")};
 }
 
+int32_t Judge::sync_ms(const kafka::BrokerHeartbeatRequest& request) const {
+    const Case& broker = cases_.at(BrokerId{request.broker_id});
+    return is_waiting(broker) ? std::max(request.sync_ms, request.symptoms.wait_ms)
+                              : request.sync_ms;
+}
+
 kafka::BrokerDemotion Judge::demotion(BrokerId id) const { return cases_.at(id).demotion; }
 
 }  // namespace controller

@@ -43,6 +43,9 @@ class Judge {
     /// Decides on a broker in service that has just reported. The records become entry `index`.
     Sentence sentence(const State&, base::BrokerId, int64_t index);
     kafka::BrokerDemotion demotion(base::BrokerId) const;
+    /// The sync time that other brokers compare their disks with. A broker whose event loop hangs
+    /// in a write starts no sync, so its long wait counts instead.
+    int32_t sync_ms(const kafka::BrokerHeartbeatRequest&) const;
 
   private:
     struct Case {

@@ -175,6 +175,15 @@ TEST_F(JudgeTest, WaitsAreComparedEvenIfNoReplicaCountsAsSlow) {
     EXPECT_EQ(leader(), k0);
 }
 
+TEST_F(JudgeTest, OnlyALongWaitStandsInForTheSyncTime) {
+    beats[0].sync_ms = 3;
+    for (const auto& [wait_ms, expected_ms] : {std::pair{400, 3}, std::pair{2000, 2000}}) {
+        beats[0].symptoms.wait_ms = wait_ms;
+        pass(500);
+        EXPECT_EQ(judge.sync_ms(beats[0]), expected_ms);
+    }
+}
+
 TEST_F(JudgeTest, OneLongSilenceIsForgivenButRelapsesLastLongerEachTime) {
     fall_silent(0, 60'000);
     pass(20'000);

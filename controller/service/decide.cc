@@ -315,7 +315,7 @@ Decided<kafka::BrokerHeartbeatResponse> decide(Service::Core& core,
     out.response.is_fenced = answer.fenced;
     out.response.should_shut_down = answer.may_stop;
     core.sessions().heard(broker, request.current_metadata_offset, core.now());
-    core.node_health().report_sync_time(broker.id, request.sync_ms, core.now());
+    core.node_health().report_sync_time(broker.id, judge.sync_ms(request), core.now());
     out.response.peer_sync_ms = core.node_health().peer_sync_ms(broker.id, core.now()).value_or(-1);
     if (!out.records.empty()) {
         out.cause =

@@ -122,6 +122,8 @@ kafka::DescribeQuorumResponse::PartitionData partition(const Service::Core& core
 Decided<kafka::DescribeQuorumResponse> decide(Service::Core& core,
                                               const kafka::DescribeQuorumRequest& request) {
     Decided<kafka::DescribeQuorumResponse> out;
+    // Behind slow commits it would time out, which looks as if no controller were active.
+    out.is_independent = true;
     for (const auto& topic : request.topics) {
         auto& row = out.response.topics.emplace_back();
         row.topic_name = topic.topic_name;

@@ -15,6 +15,7 @@ constexpr InstantMs kCheckIntervalMs = 500;
 constexpr InstantMs kReadMs = 100;
 constexpr InstantMs kProgressMs = 20'000;
 constexpr InstantMs kLagMaxMs = 30'000;  // replica.lag.time.max.ms
+constexpr InstantMs kMaxRetransmitGapMs = 1600;
 /// A restart, an election and a new epoch take some twenty syncs, one after the other.
 constexpr InstantMs kSyncsToRecover = 25;
 /// The longest probation, and the time to catch up.
@@ -28,6 +29,12 @@ base::sim::Exemption last_replica_waits(
 /// The controller does not wait for a broker that has a session before it moves a leadership.
 base::sim::Exemption deposed_in_session(
     "runs with an old end offset from a leader that still had its session", 10);
+/// The judge can't tell whose links are bad if that is true of the majority of the brokers.
+base::sim::Exemption sick_majority(
+    "partitions kept a leader with a sick network among sick brokers", 1);
+/// TCP's retransmissions may keep missing the moments in which a link is up.
+base::sim::Exemption unlucky_retransmissions(
+    "runs in which flapping links silenced only some brokers", 1);
 /// With several faults, or with random losses, the two runs soon part, and either may be unlucky.
 base::sim::Exemption unlucky_outages(
     "longer outages with the defences under overlapping faults or losses", 15);
@@ -92,7 +99,18 @@ class ProgressCheck {
             return exempt(index, only_sick_replicas_complete);
         if (replicas == 1 && topic.replicas.size() > 1 && overdue_ms <= kLagMaxMs)
             return exempt(index, last_replica_waits);
+        if (row && is_among_sick_networks(row->leader.value)) return exempt(index, sick_majority);
         return StrCat("3: t", index, " has acknowledged nothing from ", from, " to ", now);
+    }
+
+    bool is_among_sick_networks(int leader) const {
+        const Scenario& scenario = cluster_.scenario();
+        std::set<int> sick;
+        for (const Fault& fault : scenario.faults)
+            if (fault.is_of_links() && fault.lasts_at(cluster_.now()))
+                sick.insert(fault.targets.begin(), fault.targets.end());
+        std::erase_if(sick, [&](int id) { return id >= scenario.brokers; });
+        return sick.contains(leader) && 2 * std::ssize(sick) > scenario.brokers;
     }
 
     Violation exempt(size_t topic, base::sim::Exemption& exemption) {
@@ -188,10 +206,15 @@ Violation check_end_offsets(const Cluster& cluster) {
 }
 
 Violation check_leaders_stayed(Cluster& cluster) {
-    for (size_t i = 0; i < cluster.scenario().topics.size(); ++i)
-        if (cluster.row(i)->leader_epoch > 0)
+    const Fault& fault = cluster.scenario().faults.front();
+    for (size_t i = 0; i < cluster.scenario().topics.size(); ++i) {
+        if (cluster.row(i)->leader_epoch == 0) continue;
+        if (fault.kind != Fault::cut || fault.on_ms == 0 || fault.off_ms > kMaxRetransmitGapMs)
             return StrCat("5: the leader of t", i,
                           " has changed, although all brokers fared alike");
+        unlucky_retransmissions.apply();
+        break;
+    }
     return std::nullopt;
 }
 

@@ -38,8 +38,13 @@ void Connection::transmit(Direction& direction) {
                          (link.loss_percent > 0 && network_.world().chance(link.loss_percent));
     if (!is_lost) {
         if (link.bytes_per_s == 0) return finish_transmission(direction);
-        return after(static_cast<int64_t>(bytes) * 1000 / link.bytes_per_s,
-                     [this, &direction] { finish_transmission(direction); });
+        // In parts, because the link may heal meanwhile.
+        const auto part = std::min(bytes, static_cast<size_t>(link.bytes_per_s));
+        return after(static_cast<int64_t>(part) * 1000 / link.bytes_per_s,
+                     [this, &direction, part] {
+                         if ((direction.queue.front().bytes -= part) > 0) transmit(direction);
+                         else finish_transmission(direction);
+                     });
     }
     const InstantMs timeout_ms = direction.blocked_ms + kRetransmitMs;
     if (direction.blocked_ms + timeout_ms > kKeepaliveMs)

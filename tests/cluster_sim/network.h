@@ -60,7 +60,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   private:
     struct Message {
-        size_t bytes = 0;
+        size_t bytes = 0;  // that have yet to be sent
         base::Function<void()> on_arrived, on_sent;
     };
     struct Direction {

@@ -62,6 +62,9 @@ void Producer::send(int32_t sequence) {
 
 void Producer::receive(int32_t sequence, const kafka::Outcome<storage::Appended>& outcome) {
     responded_at_ = world_.now();
+    if (!outcome.ok())
+        world_.trace("record %d at broker %d: %s", sequence, leader_,
+                     outcome.error().message.c_str());
     if (!outcome.ok() || sequence != std::ssize(acknowledged_)) {
         ++attempt_;
         sent_ = 0;
