@@ -56,6 +56,10 @@ Degradation demoted(const std::string& cause) {
     return {.cause = cause, .directory = {}, .message = message};
 }
 
+void log_recovery(const Settings& settings, const std::string& path) {
+    spdlog::info("[broker {}] disk under {} has recovered", settings.id.value, path);
+}
+
 int32_t to_wire(InstantMs ms) { return static_cast<int32_t>(std::min<int64_t>(ms, INT32_MAX)); }
 
 }  // namespace
@@ -107,7 +111,14 @@ Health::Verdict Health::check(std::optional<InstantMs> peer_sync_ms) {
     return out;
 }
 
-void Health::set_demotion(const std::string& cause) {
+void Health::set_demotion(const kafka::BrokerDemotion& demotion) {
+    for (Disk& disk : disks_) {
+        if (!demotion.is_pardoned || !disk.pace.slow()) continue;
+        disk.pace.pardon();
+        set_speed(disk);
+        if (!disk.pace.slow()) log_recovery(settings_, disk.dir.path());
+    }
+    const std::string& cause = demotion.cause;
     if (std::exchange(demotion_, cause) == cause) return;
     if (cause.empty()) spdlog::info("[broker {}] no longer demoted", settings_.id.value);
     else
@@ -143,7 +154,7 @@ std::string Health::check_disk(Disk& disk, std::optional<InstantMs> peer_ms, Ins
         spdlog::warn("[broker {}] {}: its replicas leave the ISRs where enough others remain", self,
                      degradations_.back().message);
     else if ((was_slow || was_isolated) && !disk.pace.slow() && !disk.is_isolated)
-        spdlog::info("[broker {}] disk under {} has recovered", self, disk.dir.path());
+        log_recovery(settings_, disk.dir.path());
     return stalled && !disk.is_isolated ? degradations_.back().message : "";
 }
 

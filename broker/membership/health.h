@@ -42,8 +42,8 @@ class Health {
     /// that was fenced by a failed sync is so until the next start: unfit for good is who has no
     /// other.
     Verdict check(std::optional<base::InstantMs> peer_sync_ms);
-    /// `cause` is that of kafka::BrokerDemotion, from the response to a heartbeat.
-    void set_demotion(const std::string& cause);
+    /// Follows the response to a heartbeat.
+    void set_demotion(const kafka::BrokerDemotion&);
     /// As of the last check.
     const std::vector<kafka::Degradation>& degradations() const { return degradations_; }
     void set_in_session(bool in_session) { in_session_ = in_session; }

@@ -238,7 +238,7 @@ void Registration::beaten(
     peer_sync_ms_.reset();
     if (out && out->response.peer_sync_ms >= 0) peer_sync_ms_ = out->response.peer_sync_ms;
     if (out) renew_session(out->index, out->response);
-    if (out && health_) health_->set_demotion(out->response.demotion.cause);
+    if (out && health_) health_->set_demotion(out->response.demotion);
     // The controllers may be stopping too.
     if (withdraws_ && unanswered_ >= kMostUnanswered)
         return give_up(fmt::format("no response to {} heartbeats", unanswered_));

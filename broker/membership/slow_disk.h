@@ -23,6 +23,10 @@ class SlowDisk {
 
     /// `peer_ms`: sync_ms() of the other brokers, if it is known.
     void check(const Syncs&, std::optional<base::InstantMs> peer_ms, base::InstantMs now);
+    /// It is no longer slow, unless it is still late.
+    void pardon() {
+        if (!late()) probation_.pardon();
+    }
     bool slow() const { return probation_.running(); }
     /// Slow, and the last sync was still late.
     bool late() const { return slow() && sync_ms_ >= options_.threshold_ms; }

@@ -30,6 +30,15 @@ TEST_F(SlowDiskTest, LateSyncsMakeItSlowAfterTwoSeconds) {
     EXPECT_TRUE(disk.late());
 }
 
+TEST_F(SlowDiskTest, APardonHelpsOnlyADiskThatIsFastAgain) {
+    until(true, {.longest_ms = 1000});
+    disk.pardon();
+    EXPECT_TRUE(disk.slow());
+    disk.check({.longest_ms = 2}, peer_ms, now += 500);
+    disk.pardon();
+    EXPECT_FALSE(disk.slow());
+}
+
 TEST_F(SlowDiskTest, SoDoesOneSyncThatHangs) {
     EXPECT_EQ(until(true, {.oldest_since = now + 100}), 2500);
     EXPECT_EQ(disk.sync_ms(), 2400);

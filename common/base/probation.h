@@ -22,6 +22,8 @@ class Probation {
     }
     /// Ends the period if it is over.
     void expire(InstantMs now) { running_ = running_ && now < ends_at_; }
+    /// Ends the period early. The next one counts as a relapse all the same.
+    void pardon() { running_ = false; }
     bool running() const { return running_; }
 
   private:

@@ -25,6 +25,8 @@ constexpr int64_t kNetworkWeight = 2;
 constexpr base::Backoff kDemotionPeriods{10'000, 300'000};
 /// Brokers that stall together report the end of it up to a heartbeat or two apart.
 constexpr InstantMs kWaitMemoryMs = 1500;
+/// A shorter time of health or of sickness is no reason to pardon a broker.
+constexpr InstantMs kSpellMs = 2500;
 /// A broker begins its heartbeat interval when it has the response to the last one.
 constexpr InstantMs kMaxRoundTripMs = 500;
 /// A record waits for up to two syncs of a follower, and the measured lag is up to twice the delay.
@@ -45,6 +47,7 @@ void Judge::report(const kafka::BrokerHeartbeatRequest& request, InstantMs now) 
     broker.epoch = request.broker_epoch;
     broker.symptoms = request.symptoms;
     broker.wants_fence = request.want_fence;
+    broker.demotion.is_pardoned = false;
     broker.silence_ms = 0;
     const bool is_older_release = request.symptoms.interval_ms == 0;
     const InstantMs wait_ms = is_older_release ? request.sync_ms : request.symptoms.wait_ms;
@@ -68,6 +71,7 @@ void Judge::tick(const metadata::Image& image, Sessions& sessions, InstantMs now
     size_t in_service = 0, sick = 0;
     for (auto& [id, broker] : cases_) {
         broker.has_slow_network = has_slow_network(id, broker);
+        note_trouble(broker);
         if (!image.active(id)) continue;
         ++in_service;
         if (broker.is_sick()) ++sick;
@@ -109,6 +113,29 @@ void Judge::add_time(Case& broker, bool counts, InstantMs elapsed_ms) {
     }
     broker.probation.expire(clock_ms_);
     if (!broker.probation.running()) broker.demotion.cause.clear();
+}
+
+void Judge::note_trouble(Case& broker) const {
+    if (!broker.is_sick() && !is_waiting(broker)) return;
+    if (clock_ms_ - broker.troubled_until > kWaitMemoryMs) broker.troubled_from = clock_ms_;
+    broker.troubled_until = clock_ms_;
+}
+
+/// Whether the broker has been well for a while, and shares a partition with one that has not.
+bool Judge::is_needed(const metadata::Image& image, BrokerId id) const {
+    if (clock_ms_ - cases_.at(id).troubled_until < kSpellMs) return false;
+    std::vector<BrokerId> troubled;
+    for (const auto& [other, broker] : cases_)
+        if (image.active(other) && broker.troubled_until == clock_ms_ &&
+            clock_ms_ - broker.troubled_from >= kSpellMs)
+            troubled.push_back(other);
+    if (troubled.empty()) return false;
+    for (const auto& [name, topic] : image.topics())
+        for (const auto& p : topic->partitions)
+            if (base::contains(p->replicas, id) &&
+                std::ranges::find_first_of(p->replicas, troubled) != p->replicas.end())
+                return true;
+    return false;
 }
 
 bool Judge::is_waiting(const Case& broker) const {
@@ -181,6 +208,11 @@ Judge::Sentence Judge::sentence(const State& state, BrokerId id, int64_t index) 
     Case& broker = cases_.at(id);
     broker.is_fenced_for_stall = false;
     broker.has_slow_network = has_slow_network(id, broker);
+    broker.demotion.is_pardoned = is_needed(state.image, id);
+    if (broker.demotion.is_pardoned && broker.demotion.cause == kafka::Degradation::unresponsive) {
+        broker.probation.pardon();
+        broker.demotion.cause.clear();
+    }
     if (broker.wants_fence) {
         const Dependence partitions = dependence(state, id);
         // A broker whose disks have all failed can't serve a partition that needs it either.

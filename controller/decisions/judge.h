@@ -23,6 +23,8 @@ namespace controller {
 /// - A broker that is sick for more than a third of the time is demoted: its replicas leave the
 ///   ISRs that can spare them. That ends after a healthy period, which doubles with each relapse.
 ///   Time with a slow network counts double.
+/// - A broker that is well again is pardoned as soon as one with which it shares a partition turns
+///   sick. Not so after a slow network, which shows only while a broker leads.
 class Judge {
   public:
     /// `slow_ms` is replica.slow.threshold.ms. With 0, no broker is demoted.
@@ -58,6 +60,8 @@ class Judge {
         bool has_slow_network = false;
         /// The part of its current stall or silence that has been counted.
         base::InstantMs episode_ms = 0;
+        /// Its last spell of sickness or long waits, on the clock of the sessions.
+        base::InstantMs troubled_from = 0, troubled_until = 0;
         base::Lateness lateness;
         base::Probation probation;
         kafka::BrokerDemotion demotion;
@@ -76,6 +80,8 @@ class Judge {
     bool is_waiting(const Case&) const;
     bool has_slow_network(base::BrokerId, const Case&) const;
     void add_time(Case&, bool counts, base::InstantMs elapsed_ms);
+    void note_trouble(Case&) const;
+    bool is_needed(const metadata::Image&, base::BrokerId) const;
     bool can_stand_in(const metadata::Image&, base::BrokerId, const Case& sick) const;
     Dependence dependence(const State&, base::BrokerId) const;
     Records move_leaderships(const State&, base::BrokerId) const;

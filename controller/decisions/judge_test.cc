@@ -184,6 +184,24 @@ TEST_F(JudgeTest, OnlyALongWaitStandsInForTheSyncTime) {
     }
 }
 
+TEST_F(JudgeTest, ADemotedBrokerThatIsWellIsPardonedWhenAnotherTurnsSick) {
+    for (int i = 0; i < 3; ++i) {
+        pass(1000);
+        fall_silent(1, 4000);
+    }
+    pass(3000);
+    sentence(k1);
+    ASSERT_EQ(demotion(k1), "unresponsive");
+    beats[0].symptoms.wait_ms = 1000;
+    pass(1500);
+    sentence(k1);
+    EXPECT_FALSE(judge.demotion(k1).is_pardoned) << "the other's trouble may be brief";
+    pass(1000);
+    sentence(k1);
+    EXPECT_TRUE(judge.demotion(k1).is_pardoned);
+    EXPECT_EQ(demotion(k1), "");
+}
+
 TEST_F(JudgeTest, OneLongSilenceIsForgivenButRelapsesLastLongerEachTime) {
     fall_silent(0, 60'000);
     pass(20'000);

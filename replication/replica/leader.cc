@@ -144,7 +144,8 @@ void Replica::take(const Attach& a, Effects& e, InstantMs now) {
         peer.broker_epoch = a.broker_epoch;
         peer.left = a.leaves;
         peer.damaged = a.damaged;
-        peer.slow_disk = a.slow_disk;
+        // Its broker has served a probation of its own, or is needed in the place of a sick one.
+        if (std::exchange(peer.slow_disk, a.slow_disk) && !a.slow_disk) peer.probation.pardon();
         peer.start = a.start;
         peer.compacted = a.compacted;
         if (a.leaves) forget_pace(peer, now);

@@ -160,6 +160,32 @@ TEST_P(Story, AControllerThatIsCutFromTheBrokersHandsOver) {
     EXPECT_LT(longest_wait_ms(0, 30'000), 1000);
 }
 
+/// Broker 1 relapses until its probation lasts 40 s.
+class AfterRelapses : public Story {
+  protected:
+    void expect_quick_failover(Fault first, Fault::Kind second, int64_t amount) {
+        Scenario scenario{.voters = {3},
+                          .faults = {{second, {2}, 83'000, 30'000, amount, 0, 0, {0, 1}}}};
+        for (const InstantMs start_ms : {0, 30'000, 68'000}) {
+            first.start_ms = start_ms;
+            scenario.faults.push_back(first);
+        }
+        begin(scenario);
+        cluster->run_until(83'000);
+        ASSERT_NE(degradation_of(1), "");
+        EXPECT_LT(longest_wait_ms(95'000, 105'000), 100);
+        EXPECT_FALSE(leads_any(2));
+    }
+};
+
+TEST_P(AfterRelapses, AMachineThatPausedStandsInForASickNetwork) {
+    expect_quick_failover({Fault::pause, {1}, 0, 12'000, 0, 1500, 500}, Fault::large_packets_lost,
+                          0);
+}
+TEST_P(AfterRelapses, ADiskThatWasSlowStandsInForOneThatIs) {
+    expect_quick_failover({Fault::slow_disk, {1}, 0, 12'000, 1000}, Fault::slow_disk, 1000);
+}
+
 /// Its streams to the followers break only seconds after another broker leads.
 TEST_P(Story, ADeposedLeaderReturnsNoOldEndOffset) {
     begin({.voters = {3},
@@ -179,6 +205,7 @@ TEST_P(Story, AReplicaThatWasAwayRejoinsATieredPartition) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Story, testing::Range<uint64_t>(1, 6));
+INSTANTIATE_TEST_SUITE_P(Seeds, AfterRelapses, testing::Range<uint64_t>(1, 6));
 INSTANTIATE_TEST_SUITE_P(Seeds, SlowDisks, testing::Range<uint64_t>(1, 6));
 INSTANTIATE_TEST_SUITE_P(Seeds, SickNetwork, testing::Range<uint64_t>(1, 6));
 

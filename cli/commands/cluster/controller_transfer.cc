@@ -96,13 +96,10 @@ struct ControllerTransfer {
         ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
         const auto status = line.transfer(address->second, {metadata.cluster_id.value_or(""), {id}},
                                           client.deadline());
-        if (!status.ok() && !epochs.empty())
-            return base::Status(status.code(),
-                                node + " has not taken over from " + leader +
-                                    " in time, but still may: " + base::message(status));
+        const char* pending = epochs.empty() ? "" : "; an earlier attempt may still take effect";
         if (!status.ok())
             return base::Status(status.code(), leader + " does not hand over to " + node + ": " +
-                                                   base::message(status) + advice());
+                                                   base::message(status) + pending + advice());
         epochs.insert(quorum.leader_epoch);
         return absl::AbortedError(node + " does not lead yet");
     }

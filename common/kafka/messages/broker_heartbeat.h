@@ -49,10 +49,13 @@ struct BrokerDemotion {
     std::string cause;
     /// The last entry of the metadata log that took leaderships from it without fencing it.
     int64_t metadata_index = 0;
+    /// It is well, and needed in the place of a sick broker: its disks' probations end too.
+    bool is_pardoned = false;
 
     static void fields(auto& m, auto& f) {
         f("cause", m.cause);
         f("metadata_index", m.metadata_index);
+        f("is_pardoned", m.is_pardoned);
     }
     bool operator==(const BrokerDemotion&) const = default;
 };
