@@ -254,6 +254,7 @@ TEST_F(LeadingPartitionTest, WithoutAControllerTheEndIsConfirmedAfterItWasReques
 
 TEST_F(LeadingPartitionTest, ALeaderThatWasPausedPastItsSessionIsNotCurrent) {
     attach();
+    shards.pass(milliseconds(2000));
     session_end = shards.at(0).now() - 1000;
     EXPECT_FALSE(partition->is_current_leader());
     partition->set_in_session(false);

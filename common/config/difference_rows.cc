@@ -80,7 +80,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .id = Difference::isolated_leader,
      .what = "A leader that reaches neither a controller nor all its in-sync followers returns "
              "NOT_LEADER_OR_FOLLOWER, names no leader, and closes the client's connection. When it "
-             "loses only the controller, ListOffsets waits during the first three seconds",
+             "loses only the controller, ListOffsets waits until its followers have confirmed it",
      .why = "It [may have been replaced](replication.md#a-leader-that-was-deposed-without-knowing-"
             "it): acks=1 records would be lost, and consumers would reset their positions",
      .test = "tests/cluster/replication/"

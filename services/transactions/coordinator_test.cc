@@ -433,8 +433,17 @@ TEST_F(TransactionCoordinatorTest, RemovalFailsRequestsThatWaitForTheLoad) {
 /// Responses that need no write could be stale.
 TEST_F(TransactionCoordinatorTest, RejectsRequestsWhileAnotherBrokerMayLead) {
     begin();
-    partition->assign(replication::testing::assigned(0, 1, {0, 1}, {0}));
+    partition->assign(replication::testing::assigned(0, 1, {0, 1}, {0, 1}));
+    const base::Offset end = partition->log().end();
+    partition->receive(replica::Attach{.from = {1},
+                                       .broker_epoch = replication::testing::kBrokerEpoch,
+                                       .epoch = 0,
+                                       .session = 1,
+                                       .end = end,
+                                       .synced = end,
+                                       .last_epoch = 0});
     shards.settle();
+    EXPECT_TRUE(partition->replica().attached({1}));
     EXPECT_EQ(state(), "Ongoing");
     session_end = shards.at(0).now() - 1'000;  // as after a pause of the process
     partition->set_in_session(false);
