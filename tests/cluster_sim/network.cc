@@ -40,11 +40,10 @@ void Connection::transmit(Direction& direction) {
         if (link.bytes_per_s == 0) return finish_transmission(direction);
         // In parts, because the link may heal meanwhile.
         const auto part = std::min(bytes, static_cast<size_t>(link.bytes_per_s));
-        return after(static_cast<int64_t>(part) * 1000 / link.bytes_per_s,
-                     [this, &direction, part] {
-                         if ((direction.queue.front().bytes -= part) > 0) transmit(direction);
-                         else finish_transmission(direction);
-                     });
+        const InstantMs part_ms = static_cast<int64_t>(part) * 1000 / link.bytes_per_s;
+        direction.queue.front().bytes -= part;
+        if (part < bytes) return after(part_ms, [this, &direction] { transmit(direction); });
+        return after(part_ms, [this, &direction] { finish_transmission(direction); });
     }
     const InstantMs timeout_ms = direction.blocked_ms + kRetransmitMs;
     if (direction.blocked_ms + timeout_ms > kKeepaliveMs)
