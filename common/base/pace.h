@@ -35,6 +35,10 @@ class Pace {
         else if (write_->peers_took >= min_delay) record_ = {};
         else record_.add_timely(now - reached_at_);
         max_peer_delay_ = record_.sum() > 0 ? max_peer_delay() : 0;
+        recent_peer_delay_ =
+            std::max(recent_peer_delay_ - (now - reached_at_),
+                     kMemory * std::min(write_->peers_took.value_or(now - write_->appended_at),
+                                        2 * min_delay));
         reached_at_ = now;
         write_.reset();
     }
@@ -49,8 +53,13 @@ class Pace {
     int64_t max_peer_delay() const {
         return std::max(max_peer_delay_, write_ ? write_->peers_took.value_or(0) : 0);
     }
+    /// The peers' delays in earlier writes too, which fade slowly. It is at most twice the minimum
+    /// delay.
+    int64_t recent_peer_delay() const { return recent_peer_delay_ / kMemory; }
 
   private:
+    static constexpr int64_t kMemory = 32;  // a delay fades within so many times its length
+
     struct Write {
         int64_t position = 0;
         int64_t appended_at = 0;
@@ -67,6 +76,7 @@ class Pace {
     Lateness record_;
     int64_t reached_at_ = 0;
     int64_t max_peer_delay_ = 0;
+    int64_t recent_peer_delay_ = 0;  // times kMemory
 };
 
 }  // namespace base

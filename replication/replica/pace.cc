@@ -35,10 +35,12 @@ void Replica::time_followers(Leader& leader, InstantMs now) {
 void Replica::judge_pace(Peer& peer, InstantMs now) const {
     const bool is_judged = peer.in_isr || peer.probation.running();
     // On a saturated network, a write's delay depends on what is ahead of it on each stream. So the
-    // slower the others are, the longer a member must be late.
+    // slower the others have been lately, the longer a member must be late.
     constexpr int64_t min_peer_delays = 16;
-    const InstantMs limit_ms = std::max(
-        options_.slow_for_ms, peer.in_isr ? min_peer_delays * peer.pace.max_peer_delay() : 0);
+    const InstantMs peer_delay_ms =
+        std::max(peer.pace.max_peer_delay(), peer.pace.recent_peer_delay());
+    const InstantMs limit_ms =
+        std::max(options_.slow_for_ms, peer.in_isr ? min_peer_delays * peer_delay_ms : 0);
     if (is_judged && peer.pace.late_for(options_.slow_ms, now) >= limit_ms) {
         peer.probation.restart(options_.probation, now);
         peer.pace = {};

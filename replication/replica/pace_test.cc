@@ -105,7 +105,7 @@ TEST_F(PaceTest, QuickWritesInBetweenDoNotClearAFollowerThatIsLateHalfTheTime) {
 TEST_F(PaceTest, OnASaturatedNetworkOnlyALastingDelayRemovesAFollower) {
     for (int i = 0; i < 20; ++i) write(i % 2 == 0 ? 300 : 1500, 2500);
     ASSERT_EQ(core.row().version, 1);
-    for (int i = 0; i < 3; ++i) write(500, 2000);
+    for (int i = 0; i < 5; ++i) write(500, 2000);
     ASSERT_EQ(core.row().version, 1);
     write(500, 2000);
     EXPECT_EQ(isr(), (Ids{me, b}));
@@ -113,7 +113,7 @@ TEST_F(PaceTest, OnASaturatedNetworkOnlyALastingDelayRemovesAFollower) {
 
 TEST_F(PaceTest, TheEndOfSaturationRemovesNoFollowerAndRestoresTheLimit) {
     write(500, 2500);
-    for (int i = 0; i < 500; ++i) write(5, 10);
+    for (int i = 0; i < 1200; ++i) write(5, 10);
     ASSERT_EQ(core.row().version, 1);
     write(5, 2000);
     EXPECT_EQ(isr(), (Ids{me, b}));
@@ -175,6 +175,20 @@ TEST_F(PaceTest, ALeaderWithASlowDiskResignsOnlyIfTwoFastOnesRemain) {
     ASSERT_TRUE(follows);
     EXPECT_TRUE(follows->slow_disk);
     EXPECT_FALSE(sent_attach(core.set_slow(false, now))->slow_disk);
+}
+
+/// On a saturated network one stream is sometimes empty while the other is full.
+TEST_F(PaceTest, OneLateWriteIsForgivenIfTheOthersWereSlowLately) {
+    write(400, 400);
+    for (int i = 0; i < 3; ++i) write(5, 5);
+    write(5, 2500);
+    EXPECT_EQ(isr(), (Ids{me, b, c}));
+    for (int i = 0; i < 30; ++i) {
+        pass(500);
+        write(5, 5);
+    }
+    write(5, 2500);
+    EXPECT_EQ(isr(), (Ids{me, b}));
 }
 
 using Lags = std::vector<std::pair<BrokerId, InstantMs>>;

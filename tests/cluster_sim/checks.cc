@@ -25,7 +25,7 @@ base::sim::Exemption only_sick_replicas_complete(
     "partitions stood still because only sick replicas had all committed records", 10);
 /// A slow follower is dropped early only if two replicas remain. Otherwise it is as in Kafka.
 base::sim::Exemption last_replica_waits(
-    "partitions waited for replica.lag.time.max.ms to go on with a single replica", 2);
+    "partitions waited for replica.lag.time.max.ms to go on with a single replica", 5);
 /// The controller does not wait for a broker that has a session before it moves a leadership.
 base::sim::Exemption deposed_in_session(
     "runs with an old end offset from a leader that still had its session", 10);
