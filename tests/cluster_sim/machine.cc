@@ -108,9 +108,10 @@ void Machine::dial_peers() {
 }
 
 std::shared_ptr<Connection> Machine::connection(std::map<int, std::shared_ptr<Connection>>& open,
-                                                int to) {
+                                                int to, base::Function<void()> on_closed) {
     auto& found = open[to];
-    if (!found || found->is_closed()) found = Connection::open(network_, id(), to);
+    if (!found || found->is_closed())
+        found = Connection::open(network_, id(), to, std::move(on_closed));
     return found;
 }
 
@@ -130,10 +131,10 @@ void Machine::send(raft::Message message) {
 void Machine::call(const std::string&, int32_t to, const Call& request,
                    std::chrono::milliseconds timeout, CallDone done) {
     const uint64_t number = ++calls_;
-    node_->calls[number] = {std::move(done), home().after(timeout, [this, number] {
+    node_->calls[number] = {to, std::move(done), home().after(timeout, [this, number] {
                                 finish_call(number, absl::DeadlineExceededError("timed out"));
                             })};
-    const auto via = connection(node_->call_connections, to);
+    const auto via = connection(node_->call_connections, to, [this, to] { fail_calls(to); });
     via->send(id(), request.body.size(), [this, to, request, weak = std::weak_ptr(via), number] {
         if (peer(to).service()) peer(to).serve_call(request, weak.lock(), number);
         else home().post([this, number] { finish_call(number, base::unavailable("refused")); });
@@ -156,6 +157,14 @@ void Machine::serve_call(const Call& request, const std::shared_ptr<Connection>&
                          request.body, request.requester},
                         respond);
     });
+}
+
+void Machine::fail_calls(int to) {
+    for (const auto& [number, pending] : node_->calls)
+        if (pending.to == to)
+            home().post([this, failed = number] {
+                finish_call(failed, base::unavailable("connection closed"));
+            });
 }
 
 void Machine::finish_call(uint64_t number, base::Result<CallResult> result) {

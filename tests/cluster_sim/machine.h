@@ -45,6 +45,7 @@ class Machine final : private controller::rpc::CallSender {
 
   private:
     struct PendingCall {
+        int to = 0;
         CallDone done;
         std::unique_ptr<io::Timer> timeout;
     };
@@ -70,12 +71,14 @@ class Machine final : private controller::rpc::CallSender {
     quorum::LogStore::Opened open_log(storage::Store&);
     controller::Service::Options service_options();
     void open();
-    std::shared_ptr<Connection> connection(std::map<int, std::shared_ptr<Connection>>&, int to);
+    std::shared_ptr<Connection> connection(std::map<int, std::shared_ptr<Connection>>&, int to,
+                                           base::Function<void()> on_closed = nullptr);
     void send(raft::Message);
     void call(const std::string& address, int32_t to, const controller::rpc::Call&,
               std::chrono::milliseconds timeout, CallDone) override;
     void serve_call(const controller::rpc::Call&, const std::shared_ptr<Connection>&,
                     uint64_t number);
+    void fail_calls(int to);
     void finish_call(uint64_t number, base::Result<controller::rpc::CallResult>);
 
     Network& network_;
