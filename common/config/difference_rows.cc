@@ -22,7 +22,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
          "tests/cluster/replication/test_lost_leaders.py::test_librdkafka_leaves_a_frozen_leader"},
     {.name = "close-when-frozen",
      .id = Difference::close_when_frozen,
-     .what = "When a node's process has been stopped for over half of `broker.session.timeout.ms`, "
+     .what = "When a node's process has been stopped for over two fifths of "
+             "`broker.session.timeout.ms`, "
              "its connections close and its ports refuse new ones until it resumes. So do "
              "its Kafka listeners while a hung disk blocks an event loop",
      .why = "Clients [leave it like a dead one](decisions/"

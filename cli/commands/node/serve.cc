@@ -129,13 +129,13 @@ void warn_of_no_watchdog(const std::string& cause) {
 
 /// Null if this node has no controller listener, or the system does not support one.
 std::unique_ptr<io::Watchdog> start_watchdog(const broker::Settings& settings) {
-    // Closing loses the requests that wait in the sockets, so a short pause is ridden out.
-    constexpr int timeouts_per_session = 2;
+    // Closing loses the requests that wait in the sockets, so a short pause is ridden out. From
+    // half a session on, librdkafka would need a second longer to find the next leader.
     const auto port = io::port_of(settings.cluster.listen);
     if (!port || !settings.differences.applies(config::Difference::close_when_frozen))
         return nullptr;
-    auto watchdog = io::Watchdog::start(
-        {.timeout = settings.cluster.session / timeouts_per_session, .peer_port = *port});
+    auto watchdog =
+        io::Watchdog::start({.timeout = settings.cluster.session * 2 / 5, .peer_port = *port});
     if (watchdog.ok()) return *std::move(watchdog);
     warn_of_no_watchdog(base::message(watchdog.status()));
     return nullptr;

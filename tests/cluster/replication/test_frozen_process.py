@@ -16,7 +16,7 @@ from tests.support.wire import request
 
 TOPIC = "events"
 NOT_LEADER = 6
-# Longer than the watchdog's default timeout, which is half of the session.
+# Longer than the watchdog's default timeout, which is two fifths of the session.
 FREEZE_SECONDS = 2
 
 
@@ -64,8 +64,8 @@ def test_a_frozen_leader_looks_dead_until_it_resumes(three, is_controller):
 
 
 def test_requests_that_arrive_during_a_short_pause_are_served(three):
-    """The pause is a third of the session, as one second is by default."""
-    start(three, "--set=broker.session.timeout.ms=6000")
+    """The watchdog waits three seconds."""
+    start(three, "--set=broker.session.timeout.ms=7500")
     paused = leaders_at(three, 0)[0]
     pid = three.broker(paused)["pid"]
     with three.connect(paused) as connection:
