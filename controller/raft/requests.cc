@@ -41,6 +41,15 @@ std::optional<Refusal> Raft::transfer(const Member& to) {
 
 /// The others can commit without this member, but it applies only what it has written itself.
 void Raft::transfer_if_slow(Leader& leader) {
+    const auto& voters = configuration().voters;
+    const auto others = std::ranges::count_if(voters, [&](const auto& voter) {
+        return voter.first != options_.self && heard_recently(leader, voter.first);
+    });
+    // Voters that are away are not slow, so a write is timed from their return.
+    if (const auto write = leader.disk.awaits_peers(); write && 2 * others <= std::ssize(voters)) {
+        leader.disk.discard();
+        leader.disk.appended(*write, now_);
+    }
     if (options_.stalled_write_ticks == 0 || leader.transfer ||
         leader.disk.late_for(late_write_ticks(), now_) < options_.stalled_write_ticks)
         return;

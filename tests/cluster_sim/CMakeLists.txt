@@ -21,8 +21,8 @@ moldau_test(cluster_stories_test
 
 # Copies with faults that can be switched on; see mutants/mutants.txt. Raft's library is one unit, so all of it is here.
 moldau_plant_faults(mutated ${CMAKE_SOURCE_DIR}/controller cluster_sim
-    decisions/judge.cc decisions/liveness.cc raft/election.cc raft/raft.cc)
-set(raft configuration.cc follower.cc leader.cc log.cc membership.cc message.cc pending.cc requests.cc)
+    decisions/judge.cc decisions/liveness.cc raft/election.cc raft/raft.cc raft/requests.cc)
+set(raft configuration.cc follower.cc leader.cc log.cc membership.cc message.cc pending.cc)
 list(TRANSFORM raft PREPEND ${CMAKE_SOURCE_DIR}/controller/raft/)
 moldau_test(cluster_mutants_test
     SOURCES mutants/mutants_test.cc ${mutated} ${raft}
