@@ -142,7 +142,7 @@ bool Partitions::sync_at_once(size_t log_dir) {
 
 void Partitions::write_back_soon() {
     for (size_t i = 0; i < log_dirs_.size(); ++i)
-        if (const auto queue = syncs(i).queue) queue->write_back_soon();
+        if (const auto queue = syncs(i).queue) queue->wipe_soon();
 }
 
 void Partitions::write_back() {

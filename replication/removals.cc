@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "replication/sync_queue.h"
 #include "spdlog/spdlog.h"
 #include "storage/destroy.h"
 #include "storage/journal/journal.h"
@@ -86,6 +87,7 @@ void Removals::remove_all(std::span<Removal> group) {
         places.push_back(std::move(one.place));
     }
     const auto outcomes = remove_now(places);
+    if (const auto syncs = dir_->syncs(); syncs && !places.empty()) syncs->wipe_soon();
     for (size_t i = 0; i < group.size(); ++i) group[i].done(outcomes[i]);
 }
 

@@ -90,20 +90,21 @@ void SyncQueue::record_unshared_sync(uint64_t bytes, base::InstantMs now) {
             unshared_since_ = now;
             unshared_syncs_ = 0;
         }
-        if (++unshared_syncs_ < min_syncs_per_second || now < prepare_from_) return;
-        prepare_from_ = now + prepare_retry_ms;
+        if (++unshared_syncs_ < min_syncs_per_second || !take_prepare_turn(now)) return;
     }
     shards_.block([self = shared_from_this()] { self->prepare(); });
 }
 
 void SyncQueue::record_unshared_wait(uint64_t bytes, base::InstantMs wait_ms, base::InstantMs now) {
     if (bytes == 0 || wait_ms < max_thread_wait_ms || !shared_sync_->would_accept(bytes)) return;
-    {
-        const std::lock_guard lock(mutex_);
-        if (now < prepare_from_) return;
-        prepare_from_ = now + prepare_retry_ms;
-    }
+    if (const std::lock_guard lock(mutex_); !take_prepare_turn(now)) return;
     prepare();  // right here, because the pool's queue is long
+}
+
+bool SyncQueue::take_prepare_turn(base::InstantMs now) {
+    if (now < prepare_from_) return false;
+    prepare_from_ = now + prepare_retry_ms;
+    return true;
 }
 
 void SyncQueue::prepare() {

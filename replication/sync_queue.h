@@ -47,6 +47,8 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     void record_unshared_wait(uint64_t bytes, base::InstantMs wait_ms, base::InstantMs now);
     /// Call periodically, as logs are compacted and scrubbed only where they were written back.
     void write_back_soon() { request(write_back_); }
+    /// Also overwrites the journal's copies of removed records, unless the disk is slow.
+    void wipe_soon() { request(dir_->speed() == LogDir::Speed::normal ? wipe_ : write_back_); }
     /// Call before closing the logs, which then need no individual syncs. Blocks.
     base::Status write_back() { return shared_sync_->write_back_now(); }
     /// Call after all logs are closed. Blocks.
@@ -80,6 +82,8 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     void run();
     void run_soon();
     bool must_slow_down() const;
+    /// Whether it is time for another attempt at prepare(). Requires the mutex.
+    bool take_prepare_turn(base::InstantMs now);
     void prepare();
     base::Status run_syncs(std::span<storage::Sync>);
     void check(const base::Status& outcome);
@@ -111,6 +115,7 @@ class SyncQueue : public std::enable_shared_from_this<SyncQueue> {
     std::optional<LogDir::Syncing> in_flight_;  // while a shard waits for the group
     // The next sync reports a failure.
     Chore write_back_{[](storage::SharedSync& shared) { shared.write_back().IgnoreError(); }};
+    Chore wipe_{[](storage::SharedSync& shared) { shared.wipe().IgnoreError(); }};
     Chore write_behind_{[](storage::SharedSync& shared) { shared.write_behind(); }};
     // The rate of syncs outside the queue.
     int unshared_syncs_ = 0;

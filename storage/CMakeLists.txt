@@ -11,7 +11,8 @@ moldau_library(storage
         partition_log_rows.cc producer_states.cc producers.cc recovery.cc recovery_state.cc retention.cc
         future_log.cc log_copy.cc log_copy_cutover.cc log_move.cc read_ahead.cc segment_read_ahead.cc
         scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
-    DEPS base io store records absl::flat_hash_map spdlog::spdlog)
+        journal/journal_wipe.cc open_files.cc segment_file.cc segment_index.cc segment_summaries.cc
+    DEPS base io store records absl::btree absl::flat_hash_map spdlog::spdlog)
 
 # A separate library, so that cleaner_mutants_test can link its mutated copies instead.
 moldau_library(cleaner_core
@@ -29,6 +30,7 @@ moldau_test(storage_test
         log_transactions_test.cc lost_records_test.cc producer_states_test.cc producers_test.cc recovery_test.cc
         log_copy_test.cc log_move_test.cc retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
         journal/journaled_files_test.cc journal/write_out_test.cc invariants_test.cc read_ahead_test.cc
+        journal/wipe_test.cc many_segments_test.cc
     DEPS storage)
 
 moldau_test(log_sim

@@ -190,6 +190,8 @@ std::string generation_key(const base::TopicPartition& id) { return row_prefix(i
 
 std::string held_key(const base::TopicPartition& id) { return row_prefix(id) + "held"; }
 
+std::string summaries_key(const base::TopicPartition& id) { return row_prefix(id) + "summaries"; }
+
 std::string snapshot_prefix(const base::TopicPartition& id) {
     return row_prefix(id) + "producers/";
 }

@@ -86,6 +86,8 @@ std::string creating_key(const base::TopicPartition&);
 std::string generation_key(const base::TopicPartition&);
 /// An empty row: see hold_incomplete().
 std::string held_key(const base::TopicPartition&);
+/// See SegmentSummaries.
+std::string summaries_key(const base::TopicPartition&);
 std::string snapshot_prefix(const base::TopicPartition&);
 std::string snapshot_key(const base::TopicPartition&, base::Offset);
 std::string aborted_key(const base::TopicPartition&, int64_t row);

@@ -15,7 +15,9 @@ std::vector<base::Status> forget_in_journal(std::span<const Log::Place> places) 
     Journal* const journal = places.empty() ? nullptr : places.front().journal;
     std::vector<base::TopicPartition> ids;
     for (const auto& place : places) ids.push_back(place.id);
-    if (journal == nullptr || journal->forget_all(ids).ok()) return out;
+    if (journal == nullptr) return out;
+    journal->note_removal();
+    if (journal->forget_all(ids).ok()) return out;
     for (size_t i = 0; i < ids.size(); ++i) out[i] = journal->forget(ids[i]);
     return out;
 }

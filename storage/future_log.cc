@@ -15,42 +15,6 @@ constexpr uint64_t future_chunk_bytes = uint64_t{1} << 20;
 /// Each file needs a sync, however small it is.
 constexpr size_t max_files_per_copy = 64;
 
-/// An open file whose directory was renamed. Opening it again could fail, after the switch is
-/// committed.
-class RenamedFile final : public io::File {
-  public:
-    RenamedFile(std::shared_ptr<io::File> file, std::string path)
-        : file_(std::move(file)), path_(std::move(path)) {}
-
-    base::Status append(std::span<const base::View> pieces) override {
-        return file_->append(pieces);
-    }
-    base::Status write_at(uint64_t position, base::View bytes) override {
-        return file_->write_at(position, bytes);
-    }
-    base::Result<size_t> read_at(uint64_t position, base::MutableView to) const override {
-        return file_->read_at(position, to);
-    }
-    bool is_cached(uint64_t position, uint64_t size) const override {
-        return file_->is_cached(position, size);
-    }
-    void cache(uint64_t position, uint64_t size, uint64_t ahead) const override {
-        file_->cache(position, size, ahead);
-    }
-    base::Status sync() override { return file_->sync(); }
-    base::Status write_back(uint64_t from, uint64_t bytes) override {
-        return file_->write_back(from, bytes);
-    }
-    base::Status truncate(uint64_t size) override { return file_->truncate(size); }
-    uint64_t size() const override { return file_->size(); }
-    int descriptor() const override { return file_->descriptor(); }
-    const std::string& path() const override { return path_; }
-
-  private:
-    const std::shared_ptr<io::File> file_;
-    const std::string path_;
-};
-
 }  // namespace
 
 FutureLog::FutureLog(Log::Place from, Log::Place to, std::string marker)
@@ -121,11 +85,13 @@ base::Status FutureLog::open(Copy& copy) {
     if (copy.source.bytes) {
         copy.from = copy.source.segment;
     } else {
-        auto file = from_.disk->open(from_.directory + "/" + name, io::Open::read_only);
+        auto file =
+            SegmentFile::open(*from_.disk, from_.directory + "/" + name, io::Open::read_only);
         if (absl::IsNotFound(file.status())) return base::ok();
         ASSIGN_OR_RETURN(copy.from, std::move(file));
     }
-    ASSIGN_OR_RETURN(copy.to, to_.disk->open(directory_ + "/" + name, io::Open::create_new));
+    ASSIGN_OR_RETURN(copy.to,
+                     SegmentFile::open(*to_.disk, directory_ + "/" + name, io::Open::create_new));
     directory_dirty_ = true;
     return base::ok();
 }
@@ -136,7 +102,9 @@ base::Result<uint64_t> FutureLog::append(Copy& copy, uint64_t max_bytes) {
     base::Bytes buffer(std::min(last - first, future_chunk_bytes));
     for (uint64_t at = first; at < last; at = copy.copied()) {
         const auto chunk = base::MutableView(buffer).first(std::min(last - at, future_chunk_bytes));
-        ASSIGN_OR_RETURN(const size_t count, copy.from->read_at(at, chunk));
+        auto read = copy.from->read_at(at, chunk);
+        if (absl::IsFailedPrecondition(read.status())) read = 0;  // the log has removed it
+        ASSIGN_OR_RETURN(const size_t count, std::move(read));
         copy.ended_early = count < chunk.size();
         if (copy.ended_early) break;
         const base::View bytes = chunk;
@@ -174,10 +142,9 @@ base::Offset FutureLog::end() const {
     return end;
 }
 
-std::shared_ptr<io::File> FutureLog::final_file(const std::string& name) const {
+bool FutureLog::has_file(const std::string& name) const {
     const auto found = copies_.find(name);
-    if (found == copies_.end() || !found->second.to) return nullptr;
-    return std::make_shared<RenamedFile>(found->second.to, to_.directory + "/" + name);
+    return found != copies_.end() && found->second.to;
 }
 
 base::Status FutureLog::clean_up() {

@@ -54,7 +54,7 @@ class FutureLog {
     struct Copy {
         Source source;
         std::shared_ptr<const io::File> from = nullptr;  // null: not opened yet, or missing
-        std::shared_ptr<io::File> to = nullptr;
+        std::shared_ptr<io::File> to = nullptr;          // both are closed while they are idle
         bool opened = false;
         bool ended_early = false;  // expected only if the source was truncated meanwhile
 
@@ -65,8 +65,7 @@ class FutureLog {
 
     /// Replaces the list of files. Copies of those that have changed begin again.
     base::Status set_sources(std::vector<Source>);
-    /// The copy of a file, under the path that it has after the switch; null if there is none.
-    std::shared_ptr<io::File> final_file(const std::string& name) const;
+    bool has_file(const std::string& name) const;
 
     base::Status create_directory();
     base::Status remove_outdated();

@@ -9,8 +9,12 @@
 #include "common/base/status.h"
 #include "common/base/time.h"
 #include "common/io/disk.h"
+#include "storage/segment_file.h"
 
 namespace storage {
+
+class Decoder;
+class Encoder;
 
 /// A point of a segment that a search may begin at: where a batch starts.
 struct IndexEntry {
@@ -27,22 +31,43 @@ struct SegmentSummary {
     base::TimestampMs first_timestamp = -1;  // largest timestamp of the first batch
     base::TimestampMs newest = -1;
     base::TimestampMs written_at = -1;  // wall clock of the last append
+
+    void encode(Encoder&) const;
+    static SegmentSummary decode(Decoder&);
 };
 
 /// Sparse index of one segment, by offset and by time at once: an entry about every
 /// index.interval.bytes, each search a binary one for the last entry that still lies before the
-/// goal. In memory while the segment grows; in a file beside it afterwards, verified by checksum on
-/// first use and then searched in place, so that old segments cost no memory.
+/// goal. The older entries are in a file beside the segment, which is verified by checksum on first
+/// use and then searched in place. Only the newest entries of a growing segment are in memory.
+///
+/// The file is at all times the index of a prefix of the segment.
 class SparseIndex {
   public:
     static constexpr size_t entry_bytes = 16;
+    /// shrink() leaves half as many.
+    static constexpr size_t max_entries_in_memory = 512;
+
+    /// One whose file is known to hold so many entries for this summary. Reads nothing yet.
+    static SparseIndex in_file(io::Disk&, const std::string& path, const SegmentSummary&,
+                               size_t entries);
+    /// Reads head and checksum of the head of an index file; the entries on first use.
+    /// kNotFound, kDataLoss.
+    static base::Result<SegmentSummary> load(io::Disk&, const std::string& path, SparseIndex& out);
 
     /// Grows in memory.
     void add(const IndexEntry& e) { entries_.push_back(e); }
-    size_t size() const { return file_ ? file_entries_ : entries_.size(); }
+    size_t size() const { return file_entries_ + entries_.size(); }
     bool in_memory() const { return file_ == nullptr; }
-    /// Null while it is in memory.
-    const io::File* file() const { return file_.get(); }
+    bool is_large() const { return entries_.size() >= max_entries_in_memory; }
+    /// Null while all of it is in memory.
+    const std::shared_ptr<SegmentFile>& file() const { return file_; }
+    /// The prefix of the segment that the file covers.
+    const SegmentSummary& filed() const { return filed_; }
+    /// Whether a search for this offset or a later one reads the file.
+    bool needs_file(uint32_t relative) const {
+        return file_ && (entries_.empty() || relative < entries_.front().relative_offset);
+    }
     /// Drops entries at or past `position`; only in memory.
     void cut_back(uint64_t position);
 
@@ -52,31 +77,29 @@ class SparseIndex {
     base::Result<IndexEntry> at_position(uint64_t position) const;
     base::Result<IndexEntry> before_timestamp(base::TimestampMs) const;
 
-    /// Writes file `path`, not synced. The index itself stays in memory.
-    base::Result<std::shared_ptr<io::File>> save(io::Disk&, const std::string& path,
-                                                 const SegmentSummary&) const;
-    /// Reads head and checksum of the head of an index file; the entries on first use.
-    /// kNotFound, kDataLoss.
-    static base::Result<SegmentSummary> load(io::Disk&, const std::string& path, SparseIndex& out);
-    /// Brings the entries of a file into memory, so that the index can grow.
+    /// Moves all entries to file `path`, which is not synced. After an error they stay in memory.
+    base::Result<std::shared_ptr<SegmentFile>> save(io::Disk&, const std::string& path,
+                                                    const SegmentSummary&);
+    /// Like save(), but the newest entries stay in memory. Requires is_large().
+    base::Status shrink(io::Disk&, const std::string& path, SegmentSummary);
+    /// Brings the entries of the file into memory, so that the file can be removed.
     base::Status unload_file();
-    /// Reads from an identical copy of its file from now on. Not for an index in memory.
-    void replace_file(std::shared_ptr<io::File> copy) {
-        file_ = std::move(copy);
-        verified_ = false;
-    }
 
   private:
     template <class Before>
     base::Result<IndexEntry> last(Before before) const;
-    base::Result<IndexEntry> entry(size_t i) const;
+    base::Result<IndexEntry> file_entry(size_t i) const;
+    base::Status read_checksum() const;
     base::Status verify() const;
+    base::Status move_to_file(io::Disk&, const std::string& path, const SegmentSummary&,
+                              size_t count);
 
-    std::vector<IndexEntry> entries_;
-    std::shared_ptr<io::File> file_;  // set: the entries are there, not in entries_
+    std::shared_ptr<SegmentFile> file_;
+    SegmentSummary filed_;
     size_t file_entries_ = 0;
-    uint32_t entries_crc_ = 0;
-    mutable bool verified_ = false;
+    mutable std::optional<uint32_t> entries_crc_ = 0;  // nullopt until the head is read
+    mutable bool verified_ = true;
+    std::vector<IndexEntry> entries_;  // those after the file's
 };
 
 }  // namespace storage

@@ -10,7 +10,8 @@ namespace {
 using LogInvariantsTest = LogTest;
 
 TEST_F(LogInvariantsTest, ASwapRemovesNoSegmentThatItsCopyLacks) {
-    cleaner::Copy copy{.segment = Segment::planned(*disk, place().directory, 0, now)};
+    cleaner::Copy copy{
+        .segment = Segment::planned(Segment::location_of(*disk, place().directory), 0, now)};
     cleaner::Swap swap(std::move(copy), {4}, *disk, *store, place().directory);
     EXPECT_DEATH(swap.run().IgnoreError(), "segment 4 is not part of its compacted copy");
 }

@@ -96,7 +96,7 @@ bool SnapshotFiles::is_writing(base::Offset at) const {
     return std::any_of(first, last, [](const auto& one) { return one.second.writing->load(); });
 }
 
-void SnapshotFiles::keep_only(const Log::Place& place, const std::set<base::Offset>& snapshots) {
+void SnapshotFiles::keep_only(const Log::Place& place, const SnapshotOffsets& snapshots) {
     std::erase_if(files_, [&](const auto& one) {
         const auto& [at, file] = one;
         if (snapshots.contains(at) || *file.writing) return false;

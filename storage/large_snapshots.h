@@ -11,10 +11,14 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/btree_set.h"
 #include "storage/checkpoint.h"
 #include "storage/log.h"
 
 namespace storage {
+
+/// Of a log's stored snapshots. There is one for each segment, so the set must be compact.
+using SnapshotOffsets = absl::btree_set<base::Offset>;
 
 /// With more producers than this, a snapshot's row only names a file that holds them.
 inline constexpr size_t max_producers_in_row = 8192;
@@ -44,7 +48,7 @@ class SnapshotFiles {
     size_t backlog() const;
     std::vector<std::string> written() const;
     /// Removes the files of all snapshots but those at these offsets.
-    void keep_only(const Log::Place&, const std::set<base::Offset>&);
+    void keep_only(const Log::Place&, const SnapshotOffsets&);
 
   private:
     struct File {

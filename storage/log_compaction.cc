@@ -125,6 +125,8 @@ base::Result<cleaner::Swap> LogCompaction::begin_swap(cleaner::Copy copy) {
     if (ready.ok() && !has_sources(copy, first))
         ready = base::precondition("the segments are not there any more");
     if (ready.ok()) ready = log_.ready_to_cut();
+    for (size_t i = 0; ready.ok() && i < copy.sources.size(); ++i)
+        ready = log_.segments_[first + i]->keep_open();
     if (ready.ok()) ready = store_before_swap(copy);
     if (!ready.ok()) {
         copy.discard();
@@ -164,6 +166,7 @@ base::Status LogCompaction::end_swap(cleaner::Swap swap, const base::Status& out
         << log_.name() << ": the sources of segment " << (*at)->base() << " have changed";
     *at = std::move(copy.segment);
     log_.segments_.erase(at + 1, at + count);
+    log_.note_removal();
     if (copy.forgotten > 0) forget_below(copy.forgotten);
     log_.repair_.segments_changed();
     return base::ok();

@@ -122,6 +122,7 @@ base::Result<bool> LogMove::switch_to(FutureLog& future) {
     RETURN_IF_ERROR(ready);
     RETURN_IF_ERROR(future.copy(std::numeric_limits<uint64_t>::max()).status());
     if (!future.caught_up()) return false;
+    log_.active().unload_index_file();  // which is not copied
     RETURN_IF_ERROR(commit(future));
     adopt(future);
     return true;
@@ -161,10 +162,9 @@ base::Status LogMove::commit(FutureLog& future) {
 
 void LogMove::adopt(const FutureLog& future) {
     log_.place_ = future.to_;
+    const auto location = Segment::location_of(*log_.place_.disk, log_.place_.directory);
     for (const auto& s : log_.segments_)
-        s->relocate(*log_.place_.disk, log_.place_.directory,
-                    future.final_file(segment_name(s->base())),
-                    future.final_file(index_name(s->base())));
+        s->relocate(location, future.has_file(index_name(s->base())));
     log_.standing_ = log_.place_.journal ? std::make_shared<JournalLease>() : nullptr;
     log_.kept_ = {};
     log_.directory_dirty_ = false;

@@ -12,6 +12,7 @@
 #include "storage/future_log.h"
 #include "storage/journal/testing.h"
 #include "storage/log_fixture.h"
+#include "storage/open_files_fixture.h"
 
 namespace storage {
 namespace {
@@ -45,6 +46,7 @@ class LogMoveTest : public LogTest {
     using Operation = io::MemoryDisk::Operation;
     using Names = std::vector<std::string>;
     static constexpr std::array<const char*, 2> dirs = {"a", "b"};
+    const ScopedOpenFiles reopens_all{{.max_closable = 0}};
 
     LogMoveTest() {
         config.cleanup_compact = true;

@@ -133,6 +133,7 @@ base::Status LogRepair::install(std::unique_ptr<SegmentCopy> copy) {
     CHECK((*at)->damaged() && copy->fresh_->base() == (*at)->base() &&
           copy->fresh_->end() == (*at)->end())
         << log_.name() << ": repair of segment " << (*at)->base();
+    (*at)->retire();
     RETURN_IF_ERROR(copy->fresh_->take_place());
     *at = std::move(copy->fresh_);
     log_.compaction_.forget_below((*at)->end());  // its source may have compacted it
@@ -188,7 +189,7 @@ base::Status LogRepair::rewrite_transactions(const cleaner::CopiedTransactions& 
             log_.ended_.aborted.add(*next);
     };
     log_.ended_.aborted.remove_all(batch, log_.place_.id);
-    for (const base::Offset at : std::set(log_.snapshots_)) {
+    for (const base::Offset at : SnapshotOffsets(log_.snapshots_)) {
         ASSIGN_OR_RETURN(auto snapshot, log_.load_snapshot(at));
         if (!snapshot) {
             batch.remove(snapshot_key(log_.place_.id, at));

@@ -6,13 +6,17 @@
 #include <algorithm>
 #include <limits>
 
+#include "common/base/contains.h"
 #include "storage/claims.h"
 #include "storage/cleaner/gap.h"
 #include "storage/journal/journal.h"
+#include "storage/open_files.h"
 
 namespace storage {
 
 namespace {
+
+constexpr uint64_t max_postponed_roll_bytes = uint64_t{1} << 30;
 
 kafka::Error storage_error(const base::Status& why) {
     return {kafka::ErrorCode::kafka_storage_error, base::message(why)};
@@ -99,6 +103,7 @@ PartitionLog::PartitionLog(Place place, const LogConfig& config, Recovered r)
       producers_(std::move(r.producers)),
       ended_(std::move(r.ended)),
       snapshots_(std::move(r.snapshots)),
+      summarized_(r.summarized),
       snapshot_files_(std::move(r.snapshot_files)),
       recent_snapshots_(std::move(r.recent_snapshots)),
       high_watermark_(r.high_watermark),
@@ -298,14 +303,18 @@ bool PartitionLog::must_roll_for(const kafka::BatchView& batch, uint64_t size, u
     const Segment& s = active();
     const uint64_t held = s.bytes() + pending;
     if (held == 0) return false;
+    // A large gap in a copy takes many empty batches, which need no index entries.
+    if (batch.last_offset() - s.base() > std::numeric_limits<int32_t>::max() && batch.count() != 0)
+        return true;
+    // Each segment holds a descriptor until it is synced, which the disk may be too slow for.
+    if (held + size <= max_postponed_roll_bytes && OpenFiles::of_process().are_scarce() &&
+        mark_.segment < s.base())
+        return false;
     if (held + size > config_.segment_bytes) return true;
     const bool timed = by_record_time && s.first_timestamp() >= 0 && batch.max_timestamp() >= 0;
     const int64_t age = timed ? batch.max_timestamp() - s.first_timestamp() : now - s.created_at();
     if (s.bytes() > 0 && age > segment_ms()) return true;
-    if (s.index_bytes() + SparseIndex::entry_bytes > config_.segment_index_bytes) return true;
-    // A large gap in a copy takes many empty batches, which need no index entries.
-    return batch.last_offset() - s.base() > std::numeric_limits<int32_t>::max() &&
-           batch.count() != 0;
+    return s.index_bytes() + SparseIndex::entry_bytes > config_.segment_index_bytes;
 }
 
 /// Spread by the segment's place, so that many partitions do not roll at once.
@@ -364,7 +373,7 @@ base::Status PartitionLog::roll(base::TimestampMs now) {
     if (new_) {
         if (auto done = sync_place(); !done.ok()) return distrust_unless_untried(done);
     }
-    auto fresh = Segment::create(*place_.disk, place_.directory, end(), now);
+    auto fresh = Segment::create(active().location(), end(), now);
     if (!fresh.ok()) return fence_unless_full(fresh.status());
     (*fresh)->set_index_interval(config_.index_interval_bytes);
     // Without its index file the segment is read once more at the next start, that is all.
@@ -392,7 +401,7 @@ base::Status PartitionLog::write(std::span<const base::View> pieces) {
     if (auto written = s.append(pieces); !written.ok()) {
         if (!absl::IsResourceExhausted(written)) return fence(written);
         // What was cut off again must not come back after a power loss, behind later records.
-        if (auto done = s.file()->sync(); !done.ok()) return distrust(done);
+        if (auto done = s.file()->sync(); !done.ok()) return distrust_unless_untried(done);
         return written;
     }
     keep(pieces);
@@ -402,6 +411,7 @@ base::Status PartitionLog::write(std::span<const base::View> pieces) {
 
 void PartitionLog::note(const kafka::BatchView& header, size_t size, base::TimestampMs now) {
     active().note(header, size, now);
+    active().shrink_index();
     bytes_since_snapshot_ += size;
     bytes_since_remembered_ += size;
     lineage_.assign(header.leader_epoch(), header.base_offset());
@@ -409,14 +419,14 @@ void PartitionLog::note(const kafka::BatchView& header, size_t size, base::Times
     record_batch(producers_, ended_, header, now);
 }
 
-void PartitionLog::mark_dirty(const std::shared_ptr<io::File>& file) {
-    if (std::find(dirty_.begin(), dirty_.end(), file) == dirty_.end()) dirty_.push_back(file);
+void PartitionLog::mark_dirty(const std::shared_ptr<SegmentFile>& file) {
+    if (std::find(dirty_.rbegin(), dirty_.rend(), file) == dirty_.rend()) dirty_.push_back(file);
 }
 
 std::optional<Sync> PartitionLog::take_sync() {
     if (!health_.ok() || in_flight_ || durable_.offset >= end()) return std::nullopt;
     Sync sync;
-    sync.files_ = dirty_;
+    sync.files_.assign(dirty_.begin(), dirty_.end());
     if (directory_dirty_) sync.directories_.push_back(place_.directory);
     if (new_) {
         sync.directories_.push_back(parent_of(place_.directory));
@@ -442,7 +452,8 @@ void PartitionLog::synced(const Sync& sync, const base::Status& outcome) {
     if (absl::IsResourceExhausted(outcome)) {
         // A directory could not even be opened. All is to be synced yet, by the next one.
         directory_dirty_ = true;
-        for (const auto& file : sync.files_) mark_dirty(file);
+        for (const auto& file : sync.files_)
+            mark_dirty(std::static_pointer_cast<SegmentFile>(file));
         return;
     }
     if (!outcome.ok()) {
@@ -451,6 +462,9 @@ void PartitionLog::synced(const Sync& sync, const base::Status& outcome) {
     }
     if (sync.store_) new_ = false;
     if (!flight || sync.truncations_ != truncations_) return;
+    // A sync of the whole file system has bypassed them.
+    for (const auto& file : flight->files)
+        if (!base::contains(dirty_, file)) file->mark_synced();
     if (sync.frame_ == 0) return set_mark(flight->mark);
     durable_ = flight->mark;
     last_frame_ = sync.frame_;

@@ -1,7 +1,6 @@
 #pragma once
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -88,10 +87,11 @@ class PartitionLog final : public Log {
     friend class LogMove;
     friend class LogRepair;
 
+    using Files = std::vector<std::shared_ptr<SegmentFile>>;
     /// A sync that is being carried out elsewhere.
     struct InFlight {
         SyncedMark mark;
-        std::vector<std::shared_ptr<io::File>> files;  // none if the journal takes it
+        Files files;  // none if the journal takes it
     };
     /// What the journal has, up to `mark`, once it has written that frame back.
     struct Journaled {
@@ -120,6 +120,8 @@ class PartitionLog final : public Log {
     /// To be called before other records may take the place of some: what the journal had of this
     /// log is in the segments then, and counts no more. kResourceExhausted: not yet.
     base::Status leave_journal();
+    /// The journal may have copies of records that the log has removed.
+    void note_removal();
     /// The recovery point leaves a segment that ends there, as its file may be replaced.
     void leave_segment(base::Offset end);
     /// Index of the segment that holds `offset`, in [first base, end).
@@ -137,7 +139,7 @@ class PartitionLog final : public Log {
     void note(const kafka::BatchView& header, size_t size, base::TimestampMs now);
     base::Result<bool> check_replicated(const kafka::BatchView&, base::Offset expected,
                                         base::LeaderEpoch last, base::LeaderEpoch at_most) const;
-    void mark_dirty(const std::shared_ptr<io::File>&);
+    void mark_dirty(const std::shared_ptr<SegmentFile>&);
     /// The directory, the first file and the row of a log that was only planned until now.
     base::Status make_place();
     /// Makes the entries of the directory durable, and, of a new log, that it is there at all.
@@ -176,6 +178,9 @@ class PartitionLog final : public Log {
     void prune_snapshots(WriteBatch&);
     /// Chooses which producer snapshots to add and which nobody needs any more.
     void plan_snapshots(WriteBatch&);
+    /// Adds the row of SegmentSummaries if enough segments are missing from it.
+    void summarize_if_due(WriteBatch&);
+    void drop_summaries(WriteBatch&);
     base::Status sync_all();
 
     base::Result<SegmentCut> cut_place(base::Offset offset, size_t& segment) const;
@@ -189,6 +194,8 @@ class PartitionLog final : public Log {
     /// What of the log it removes and why, for the log of this process.
     std::string describe(const Retention&, base::TimestampMs now) const;
     base::Status remove_segments(size_t count, base::TimestampMs now);
+    /// Frees the memory and the descriptors of the segments that nobody reads.
+    base::Status release_segments();
 
     /// Returns whether the search is over.
     base::Result<bool> find_in(const Segment&, base::TimestampMs target, base::Offset limit,
@@ -218,7 +225,7 @@ class PartitionLog final : public Log {
     std::shared_ptr<JournalLease> standing_;
     std::optional<InFlight> in_flight_;
     /// Appended to since the last sync of the segments was taken.
-    std::vector<std::shared_ptr<io::File>> dirty_;
+    Files dirty_;
     bool directory_dirty_ = true;
     bool new_;                 // its row, and its directory as such, may be lost yet
     bool creating_;            // while `new_`: the row of creating_key() says so
@@ -230,9 +237,11 @@ class PartitionLog final : public Log {
     Lineage lineage_;
     Producers producers_;
     EndedTransactions ended_;
-    std::set<base::Offset> snapshots_;  // stored, by offset
+    SnapshotOffsets snapshots_;  // stored, by offset
     /// Those that may hold transaction markers. Some may have been removed since.
-    std::set<base::Offset> unpruned_snapshots_;
+    SnapshotOffsets unpruned_snapshots_;
+    base::Offset planned_snapshots_ = 0;  // those below lie at the beginning of a segment
+    base::Offset summarized_ = 0;         // the segments below are in SegmentSummaries
     SnapshotFiles snapshot_files_;
     RecentSnapshots recent_snapshots_;
     uint64_t bytes_since_snapshot_ = 0;

@@ -38,6 +38,7 @@ base::Status PartitionLog::truncate_to(base::Offset offset) {
     if (below_mark) set_mark({cut.end, segments_[segment]->base(), cut.bytes, cut.newest});
     lineage_.cut_back(cut.end);
     drop_snapshots_past(batch, cut.end);
+    if (segment + 1 < segments_.size()) drop_summaries(batch);
     const bool first = below_mark || below_committed;
     if (first) batch.put(checkpoint_key(place_.id), row().serialize());
     if (!batch.empty()) {
@@ -69,7 +70,7 @@ base::Status PartitionLog::cut_segments(size_t segment, const SegmentCut& cut) {
         << name() << ": truncation at " << cut.end << " leaves recovery point " << mark_.offset
         << ", synced end " << durable_.offset << ", high watermark " << high_watermark_;
     CHECK(!compaction_.swapping()) << name() << ": truncation while compaction replaces segments";
-    std::vector<std::shared_ptr<io::File>> unsynced = std::exchange(dirty_, {});
+    Files unsynced = std::exchange(dirty_, {});
     if (in_flight_) {
         unsynced.insert(unsynced.end(), in_flight_->files.begin(), in_flight_->files.end());
     }
@@ -145,6 +146,7 @@ base::Status PartitionLog::begin_anew(base::Offset offset, Producers producers) 
     ended_.unreplicated = {};
     ended_.aborted.remove_all(batch, place_.id);
     drop_snapshots_past(batch, -1);
+    drop_summaries(batch);
     batch.put(snapshot_key(place_.id, offset),
               ProducerSnapshot{offset, 0, producers_, ended_}.serialize());
     snapshots_.insert(offset);
@@ -172,7 +174,7 @@ base::Status PartitionLog::replace_segments(base::Offset base) {
         RETURN_IF_ERROR(place_.disk->make_directories(place_.directory));
         new_ = true;
     }
-    ASSIGN_OR_RETURN(auto fresh, Segment::create(*place_.disk, place_.directory, base, created_at));
+    ASSIGN_OR_RETURN(auto fresh, Segment::create(active().location(), base, created_at));
     fresh->set_index_interval(config_.index_interval_bytes);
     segments_.clear();
     segments_.push_back(std::move(fresh));
@@ -287,8 +289,19 @@ base::Status PartitionLog::remove_segments(size_t count, base::TimestampMs now) 
         deletions_.push_back({*std::move(path), now + config_.file_delete_delay_ms});
     }
     segments_.erase(segments_.begin(), segments_.begin() + static_cast<ptrdiff_t>(count));
+    note_removal();
     repair_.segments_changed();
     return base::ok();
+}
+
+base::Status PartitionLog::release_segments() {
+    // An index file must not appear while compaction replaces its segment, or a move copies it.
+    if (compaction_.swapping() || move_.in_progress()) return base::ok();
+    active().shrink_index();
+    for (size_t i = 0; i + 1 < segments_.size(); ++i) segments_[i]->release_if_idle();
+    WriteBatch batch;
+    summarize_if_due(batch);
+    return batch.empty() ? base::ok() : store(std::move(batch), Store::Durability::buffered);
 }
 
 base::Status PartitionLog::maintain(base::TimestampMs now) {
@@ -314,6 +327,7 @@ base::Status PartitionLog::maintain(base::TimestampMs now) {
         }
         it = deletions_.erase(it);
     }
+    RETURN_IF_ERROR(release_segments());
     // Records may be far older than the file: a segment is not rolled sooner for that.
     const Segment& s = active();
     const auto since = std::max(s.first_timestamp(), s.created_at());

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "storage/journal/journal.h"
+#include "storage/open_files.h"
 #include "storage/partition_log.h"
 
 namespace storage {
@@ -29,12 +30,18 @@ std::optional<Sync::Tail> PartitionLog::tail() {
     if (!place_.journal || new_ || directory_dirty_ || durable_.segment != s.base()) {
         return std::nullopt;
     }
+    // A journaled segment holds its descriptor until it is written back.
+    if (mark_ == durable_ && OpenFiles::of_process().are_scarce()) return std::nullopt;
     const uint64_t from = durable_.position, to = s.bytes();
     if (to - from > place_.journal->largest_tail()) return std::nullopt;
     const bool whole =
         kept.cuts == truncations_ && kept.from == from && kept.bytes.size() == to - from;
     if (!whole) kept.bytes.clear();
-    return Sync::Tail{place_.id, standing_, s.file(), s.base(), from, to, std::move(kept.bytes)};
+    // A failure to open it later would fail the journal.
+    auto file = s.file()->opened();
+    if (!file.ok()) return std::nullopt;
+    return Sync::Tail{place_.id, standing_, *std::move(file),     s.base(),
+                      from,      to,        std::move(kept.bytes)};
 }
 
 void PartitionLog::keep(std::span<const base::View> pieces) {
@@ -62,6 +69,9 @@ void PartitionLog::follow_journal() {
         awaited_.reset();
         if (mark_ != durable_) awaited_ = Journaled{durable_, last_frame_};
     }
+    if (mark_.offset < end()) return;
+    for (const auto& file : dirty_)
+        if (file->path().ends_with(segment_suffix)) file->mark_synced();
     if (mark_ == end_mark()) std::erase(dirty_, active().file());
 }
 
@@ -81,6 +91,10 @@ base::Status PartitionLog::leave_journal() {
     }
     const auto forgotten = place_.journal->forget(place_.id);
     return forgotten.ok() || absl::IsResourceExhausted(forgotten) ? forgotten : fence(forgotten);
+}
+
+void PartitionLog::note_removal() {
+    if (place_.journal) place_.journal->note_removal();
 }
 
 void PartitionLog::leave_segment(base::Offset end) {

@@ -10,6 +10,9 @@ namespace storage {
 
 namespace {
 
+/// Bounds the files that one read opens, however small the segments are.
+constexpr size_t max_segments_per_read = 64;
+
 /// Calls `see` with each record of the batch and its leader epoch, until it returns false.
 /// kResourceExhausted if the records decompress to more than `max_record_bytes`.
 template <class See>
@@ -100,6 +103,7 @@ base::Result<LogRead> PartitionLog::read(base::Offset from, base::Offset limit, 
         out.may_have_empty_batches |= position < s.empty_batches_end();
         out.next = cut.end;
         if (cut.bytes < s.bytes() || out.bytes >= max_bytes) break;
+        if (out.slices.size() == max_segments_per_read) break;
     }
     return out;
 }
@@ -108,9 +112,10 @@ void PartitionLog::plan_read(base::Offset from, uint32_t max_bytes, ReadAhead& t
     if (from < start_ || from >= end()) return;
     uint64_t left = max_bytes;
     size_t i = segment_of(from);
+    const size_t last = std::min(i + max_segments_per_read, segments_.size());
     do {
         left = segments_[i]->plan_read(from, left, to);
-    } while (left > 0 && ++i < segments_.size());
+    } while (left > 0 && ++i < last);
 }
 
 NextRecord PartitionLog::find_record(base::Offset from, base::Offset limit) const {

@@ -88,6 +88,7 @@ void PartitionLog::snapshot_if_due(WriteBatch& batch) {
 
 void PartitionLog::drop_snapshots_past(WriteBatch& batch, base::Offset end) {
     recent_snapshots_.drop_past(place_, end);
+    planned_snapshots_ = std::min(planned_snapshots_, end);
     for (auto it = snapshots_.upper_bound(end); it != snapshots_.end();) {
         batch.remove(snapshot_key(place_.id, *it));
         it = snapshots_.erase(it);
@@ -134,9 +135,10 @@ void PartitionLog::plan_snapshots(WriteBatch& batch) {
     snapshot_if_due(batch);
     auto usable = snapshots_.upper_bound(mark_.offset);
     if (usable == snapshots_.begin()) return;
-    --usable;
-    if (snapshot_files_.is_writing(*usable)) return;
-    for (auto it = snapshots_.begin(); it != usable;) {
+    const base::Offset newest = *--usable;
+    if (snapshot_files_.is_writing(newest)) return;
+    const base::Offset first = std::exchange(planned_snapshots_, newest);
+    for (auto it = snapshots_.lower_bound(first); it != snapshots_.end() && *it < newest;) {
         const auto& holder = segments_[segment_of(std::max(*it, segments_.front()->base()))];
         if (holder->base() == *it) {
             ++it;
@@ -145,6 +147,23 @@ void PartitionLog::plan_snapshots(WriteBatch& batch) {
         batch.remove(snapshot_key(place_.id, *it));
         it = snapshots_.erase(it);
     }
+}
+
+/// Only of committed segments, which no release truncates but after an unclean election.
+void PartitionLog::summarize_if_due(WriteBatch& batch) {
+    const auto count_below = [this](base::Offset offset) {
+        return offset < segments_.front()->base() ? 0 : segment_of(offset);
+    };
+    const size_t count = count_below(std::min(high_watermark_, mark_.offset));
+    if (!SegmentSummaries::is_due(count - std::min(count, count_below(summarized_)), count)) return;
+    batch.put(summaries_key(place_.id),
+              SegmentSummaries::serialize(std::span(segments_).first(count)));
+    summarized_ = segments_[count]->base();
+}
+
+void PartitionLog::drop_summaries(WriteBatch& batch) {
+    batch.remove(summaries_key(place_.id));
+    summarized_ = 0;
 }
 
 void PartitionLog::note_high_watermark(base::Offset offset) {
@@ -169,7 +188,7 @@ base::Status PartitionLog::checkpoint(base::Offset high_watermark) {
 }
 
 base::Status PartitionLog::sync_all() {
-    std::vector<std::shared_ptr<io::File>> files = std::exchange(dirty_, {});
+    Files files = std::exchange(dirty_, {});
     if (in_flight_) {
         files.insert(files.end(), in_flight_->files.begin(), in_flight_->files.end());
     }
@@ -193,6 +212,7 @@ base::Status PartitionLog::close(base::Offset high_watermark) {
     if (!in_flight_) set_mark(end_mark());
     note_high_watermark(high_watermark);
     WriteBatch batch;
+    summarize_if_due(batch);
     // All in the row, however large: no request waits any more, and every release can read it.
     const ProducerSnapshot last = take_snapshot(batch);
     batch.put(snapshot_key(place_.id, end()), last.serialize());

@@ -8,8 +8,8 @@
 
 namespace storage {
 
-/// Collects what a read needs and the page cache lacks, to load it on a thread that may block. It
-/// keeps its files open, so the log may change or close meanwhile.
+/// Collects what a read needs and the page cache lacks, to load it on a thread that may block. The
+/// log may change or close meanwhile.
 class ReadAhead {
   public:
     enum class Extent : uint8_t {

@@ -74,6 +74,7 @@ TEST_F(ReadAheadTest, CoversAnIndexThatIsInAFileOrMustBeRebuilt) {
 
 TEST_F(ReadAheadTest, OutlivesItsLogAndIgnoresOffsetsOutsideOfIt) {
     restart();
+    ASSERT_TRUE(log->read(0, 1, 1, true).ok());  // which opens the segment
     cold.evict();
     ReadAhead ahead(ReadAhead::Extent::records);
     for (const base::Offset outside : {base::Offset{-1}, kBatches})

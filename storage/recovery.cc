@@ -14,7 +14,7 @@ namespace storage {
 namespace {
 
 /// Of the snapshots up to `max`; 0: none. A crash may have come before one's file was written.
-base::Offset newest_readable(const Log::Place& place, const std::set<base::Offset>& snapshots,
+base::Offset newest_readable(const Log::Place& place, const SnapshotOffsets& snapshots,
                              base::Offset max) {
     for (auto it = snapshots.upper_bound(max); it != snapshots.begin();) {
         const auto row = place.store->get(snapshot_key(place.id, *--it));
@@ -26,7 +26,10 @@ base::Offset newest_readable(const Log::Place& place, const std::set<base::Offse
 }  // namespace
 
 Recovery::Recovery(const Log::Place& place, const LogConfig& config, base::TimestampMs now)
-    : place_(place), config_(config), now_(now) {}
+    : place_(place),
+      config_(config),
+      now_(now),
+      location_(Segment::location_of(*place.disk, place.directory)) {}
 
 base::Result<Recovered> Recovery::run() {
     RETURN_IF_ERROR(read_rows());
@@ -85,7 +88,7 @@ base::Status Recovery::read_rows() {
 }
 
 Recovered Recovery::planned() {
-    auto segment = Segment::planned(*place_.disk, place_.directory, 0, now_);
+    auto segment = Segment::planned(location_, 0, now_);
     segment->set_index_interval(config_.index_interval_bytes);
     out_.segments.push_back(std::move(segment));
     return std::move(out_);
@@ -117,6 +120,7 @@ base::Status Recovery::list_segments() {
     ASSIGN_OR_RETURN(const auto names, place_.disk->list(place_.directory));
     for (std::string_view name : names) {
         if (const auto base = parse_segment_name(name)) bases_.push_back(*base);
+        if (const auto base = parse_index_name(name)) indexed_.push_back(*base);
         out_.snapshot_files.add_existing(name);
         for (const auto suffix : {copy_suffix, cleaned_suffix, deleted_suffix}) {
             if (!name.ends_with(suffix)) continue;
@@ -177,7 +181,7 @@ base::Status Recovery::drop_below_start() {
 }
 
 base::Status Recovery::add_empty_segment(base::Offset base) {
-    ASSIGN_OR_RETURN(auto segment, Segment::create(*place_.disk, place_.directory, base, now_));
+    ASSIGN_OR_RETURN(auto segment, Segment::create(location_, base, now_));
     segment->set_index_interval(config_.index_interval_bytes);
     out_.segments.push_back(std::move(segment));
     changed_ = names_changed_ = true;
@@ -194,14 +198,18 @@ base::Status Recovery::open_segments() {
     for (const auto& e : was_.lineage) {
         if (e.start < lineage_known_to_) last_epoch_ = e.epoch;
     }
+    ASSIGN_OR_RETURN(const SegmentSummaries summaries, read_summaries());
+    out_.summarized = bases_.front();
     for (size_t i = 0; i < bases_.size(); ++i) {
-        ASSIGN_OR_RETURN(auto opened,
-                         Segment::open(*place_.disk, place_.directory, bases_[i], now_));
+        const auto next = i + 1 < bases_.size() ? std::optional(bases_[i + 1]) : std::nullopt;
+        const bool is_below = next && *next <= was_.recovery.offset;
+        if (is_below && add_summarized(summaries, bases_[i], *next)) continue;
+        ASSIGN_OR_RETURN(auto opened, Segment::open(location_, bases_[i], now_));
         Segment& segment = *out_.segments.emplace_back(std::move(opened));
         segment.set_index_interval(config_.index_interval_bytes);
-        const auto next = i + 1 < bases_.size() ? std::optional(bases_[i + 1]) : std::nullopt;
-        if (next && *next <= was_.recovery.offset) {
+        if (is_below) {
             RETURN_IF_ERROR(open_below(segment, *next));
+            segment.release();
             continue;
         }
         ASSIGN_OR_RETURN(const bool goes_on, open_tail(segment, next));
@@ -215,8 +223,28 @@ base::Status Recovery::open_segments() {
             (known ? ", before the recovery point " + std::to_string(was_.recovery.offset)
                    : ", and acknowledged records after it are lost"));
     }
-    out_.segments.back()->make_active();
-    return base::ok();
+    return out_.segments.back()->adopt_index_prefix();
+}
+
+base::Result<SegmentSummaries> Recovery::read_summaries() const {
+    if (bases_.size() < 2) return SegmentSummaries();
+    ASSIGN_OR_RETURN(const auto row, place_.store->get(summaries_key(place_.id)));
+    return SegmentSummaries::parse(row ? std::string_view(*row) : std::string_view());
+}
+
+bool Recovery::add_summarized(const SegmentSummaries& summaries, base::Offset base,
+                              base::Offset next_base) {
+    const auto* known = summaries.find(base);
+    // A segment that is known to be damaged has no index file.
+    if (!known || known->summary.end != next_base || !std::ranges::binary_search(indexed_, base))
+        return false;
+    const auto size = place_.disk->file_size(place_.directory + "/" + segment_name(base));
+    if (!size.ok() || *size != known->summary.bytes) return false;
+    out_.segments.push_back(
+        Segment::from_summary(location_, known->summary, known->index_entries, now_));
+    out_.segments.back()->set_index_interval(config_.index_interval_bytes);
+    if (out_.summarized == base) out_.summarized = next_base;
+    return true;
 }
 
 /// Whether records that may be read, and had reached the disk, would lie past the end of `last`.
@@ -333,7 +361,7 @@ base::Status Recovery::cut(Segment& segment, const base::Status& why) {
     changed_ = names_changed_ = true;  // the segment's index goes
     uint64_t bytes = segment.file()->size() - segment.bytes();
     for (auto it = bases_.rbegin(); it != bases_.rend() && *it > segment.base(); ++it) {
-        ASSIGN_OR_RETURN(auto later, Segment::open(*place_.disk, place_.directory, *it, now_));
+        ASSIGN_OR_RETURN(auto later, Segment::open(location_, *it, now_));
         bytes += later->file()->size();
         RETURN_IF_ERROR(remove_files(*it));
         ++out_.report.dropped_segments;

@@ -2,7 +2,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -11,6 +10,7 @@
 #include "storage/large_snapshots.h"
 #include "storage/log.h"
 #include "storage/segment.h"
+#include "storage/segment_summaries.h"
 
 namespace storage {
 
@@ -26,12 +26,13 @@ struct Recovered {
     Lineage lineage;
     Producers producers;
     EndedTransactions ended;
-    std::set<base::Offset> snapshots;  // offsets of the stored producer snapshots
+    SnapshotOffsets snapshots;  // offsets of the stored producer snapshots
     SnapshotFiles snapshot_files;
     RecentSnapshots recent_snapshots;
-    bool is_new = false;      // that it is there at all may not be on disk yet
-    bool creating = false;    // the row of creating_key() was found
-    bool incomplete = false;  // see Log::incomplete()
+    base::Offset summarized = 0;  // the segments below were found in SegmentSummaries
+    bool is_new = false;          // that it is there at all may not be on disk yet
+    bool creating = false;        // the row of creating_key() was found
+    bool incomplete = false;      // see Log::incomplete()
     RecoveryReport report;
 };
 
@@ -55,6 +56,9 @@ class Recovery {
     base::Status finish_restart();
     base::Status drop_below_start();
     base::Status open_segments();
+    base::Result<SegmentSummaries> read_summaries() const;
+    /// Returns false if the segment has to be opened.
+    bool add_summarized(const SegmentSummaries&, base::Offset base, base::Offset next_base);
     bool missing_records(const Segment& last) const;
     base::Status open_below(Segment&, base::Offset next_base);
     base::Result<bool> remove_replaced_by(const Segment&);
@@ -86,10 +90,12 @@ class Recovery {
     const Log::Place& place_;
     const LogConfig& config_;
     base::TimestampMs now_;
+    const Segment::LocationPtr location_;
     std::optional<Checkpoint> row_;
     Checkpoint was_;                     // what row_ said, or what stands in for it
     base::Offset lineage_known_to_ = 0;  // was_.lineage covers the log up to here
     std::vector<base::Offset> bases_;    // of the segment files found, rising
+    std::vector<base::Offset> indexed_;  // of the index files found, rising
     base::LeaderEpoch last_epoch_ = -1;
     std::map<base::Offset, std::string> kept_;  // producer snapshots to be stored
     WriteBatch rows_;                           // others, to be written before them

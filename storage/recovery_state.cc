@@ -178,6 +178,7 @@ base::Status Recovery::sync_found() {
         if (i + 1 == out_.segments.size() || s.damaged()) continue;
         ASSIGN_OR_RETURN(const auto index, s.save_index());
         RETURN_IF_ERROR(index->sync());
+        s.release();
         names_changed_ = true;
     }
     if (maybe_new()) RETURN_IF_ERROR(place_.disk->sync_directory(parent_of(place_.directory)));

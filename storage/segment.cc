@@ -1,13 +1,11 @@
 #include "storage/segment.h"
-#include "storage/segment_file.h"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
-#include <limits>
+#include <utility>
 
 #include "common/base/check.h"
-#include "common/base/endian.h"
+#include "storage/open_files.h"
 
 namespace storage {
 
@@ -20,12 +18,15 @@ std::string file_name(base::Offset base, std::string_view suffix) {
     return std::string(name_digits - digits.size(), '0') + digits + std::string(suffix);
 }
 
-/// An index counts offsets from the segment's base on in 32 bits. Compaction leaves segments that
-/// reach further, with so few bytes that a search can begin at the last entry there is.
-constexpr base::Offset most_relative = std::numeric_limits<uint32_t>::max();
-
-uint32_t relative_to(base::Offset base, base::Offset offset) {
-    return static_cast<uint32_t>(std::clamp<base::Offset>(offset - base, 0, most_relative));
+std::optional<base::Offset> parse_file_name(std::string_view name, std::string_view suffix) {
+    if (name.size() != name_digits + suffix.size() || !name.ends_with(suffix)) {
+        return std::nullopt;
+    }
+    base::Offset value = 0;
+    const char* end = name.data() + name_digits;
+    const auto [stop, error] = std::from_chars(name.data(), end, value);
+    if (error != std::errc() || stop != end || value < 0) return std::nullopt;
+    return value;
 }
 
 }  // namespace
@@ -34,14 +35,10 @@ std::string segment_name(base::Offset base) { return file_name(base, segment_suf
 std::string index_name(base::Offset base) { return file_name(base, index_suffix); }
 
 std::optional<base::Offset> parse_segment_name(std::string_view name) {
-    if (name.size() != name_digits + segment_suffix.size() || !name.ends_with(segment_suffix)) {
-        return std::nullopt;
-    }
-    base::Offset value = 0;
-    const char* end = name.data() + name_digits;
-    const auto [stop, error] = std::from_chars(name.data(), end, value);
-    if (error != std::errc() || stop != end || value < 0) return std::nullopt;
-    return value;
+    return parse_file_name(name, segment_suffix);
+}
+std::optional<base::Offset> parse_index_name(std::string_view name) {
+    return parse_file_name(name, index_suffix);
 }
 
 base::Status remove_index(io::Disk& disk, const std::string& directory, base::Offset base) {
@@ -60,38 +57,47 @@ std::string parent_of(const std::string& path) {
     return slash == 0 ? "/" : path.substr(0, slash);
 }
 
-Segment::Segment(io::Disk& disk, std::string directory, base::Offset base, base::TimestampMs now)
-    : disk_(&disk),
-      directory_(std::move(directory)),
-      base_(base),
-      end_(base),
-      written_at_(now),
-      created_at_(now) {}
+Segment::Segment(LocationPtr location, base::Offset base, base::TimestampMs now)
+    : location_(std::move(location)), base_(base), end_(base), written_at_(now), created_at_(now) {}
 
-std::unique_ptr<Segment> Segment::planned(io::Disk& disk, const std::string& directory,
-                                          base::Offset base, base::TimestampMs now) {
-    return std::unique_ptr<Segment>(new Segment(disk, directory, base, now));
+Segment::~Segment() { drop_file(); }
+
+std::unique_ptr<Segment> Segment::planned(LocationPtr location, base::Offset base,
+                                          base::TimestampMs now) {
+    return std::unique_ptr<Segment>(new Segment(std::move(location), base, now));
 }
 
 base::Status Segment::make_file() {
-    RETURN_IF_ERROR(remove_index(*disk_, directory_, base_));
+    RETURN_IF_ERROR(remove_index(disk(), location_->directory, base_));
     ASSIGN_OR_RETURN(file_,
-                     open_segment_file(*disk_, path(segment_name(base_)), io::Open::create_new));
+                     SegmentFile::open(disk(), path(segment_name(base_)), io::Open::create_new));
+    has_file_ = true;
     return base::ok();
 }
 
-base::Result<std::unique_ptr<Segment>> Segment::create(io::Disk& disk, const std::string& directory,
-                                                       base::Offset base, base::TimestampMs now) {
-    auto segment = planned(disk, directory, base, now);
+base::Result<std::unique_ptr<Segment>> Segment::create(LocationPtr location, base::Offset base,
+                                                       base::TimestampMs now) {
+    auto segment = planned(std::move(location), base, now);
     RETURN_IF_ERROR(segment->make_file());
     return segment;
 }
 
-base::Result<std::unique_ptr<Segment>> Segment::open(io::Disk& disk, const std::string& directory,
-                                                     base::Offset base, base::TimestampMs now) {
-    std::unique_ptr<Segment> segment(new Segment(disk, directory, base, now));
-    ASSIGN_OR_RETURN(segment->file_, open_segment_file(disk, segment->path(segment_name(base)),
-                                                       io::Open::existing));
+base::Result<std::unique_ptr<Segment>> Segment::open(LocationPtr location, base::Offset base,
+                                                     base::TimestampMs now) {
+    auto segment = planned(std::move(location), base, now);
+    ASSIGN_OR_RETURN(
+        segment->file_,
+        SegmentFile::open(segment->disk(), segment->path(segment_name(base)), io::Open::existing));
+    segment->has_file_ = true;
+    return segment;
+}
+
+std::unique_ptr<Segment> Segment::from_summary(LocationPtr location, const SegmentSummary& summary,
+                                               uint32_t index_entries, base::TimestampMs now) {
+    auto segment = planned(std::move(location), summary.base, now);
+    segment->set_summary(summary);
+    segment->released_entries_ = index_entries;
+    segment->has_file_ = true;
     return segment;
 }
 
@@ -100,62 +106,105 @@ base::Result<std::unique_ptr<Segment>> Segment::copy_of(io::Disk& disk,
                                                         base::Offset base,
                                                         base::TimestampMs written_at,
                                                         std::string_view suffix) {
-    auto segment = planned(disk, directory, base, written_at);
+    auto segment = planned(location_of(disk, directory), base, written_at);
     const std::string path = segment->path(segment_name(base)) + std::string(suffix);
     if (disk.exists(path)) RETURN_IF_ERROR(disk.remove(path));
-    ASSIGN_OR_RETURN(segment->file_, disk.open(path, io::Open::create_new));
+    ASSIGN_OR_RETURN(segment->file_, SegmentFile::open(disk, path, io::Open::create_new));
+    segment->has_file_ = true;
     return segment;
 }
 
 base::Status Segment::take_place() {
-    RETURN_IF_ERROR(disk_->rename(file_->path(), path(segment_name(base_))));
-    ASSIGN_OR_RETURN(file_,
-                     open_segment_file(*disk_, path(segment_name(base_)), io::Open::existing));
+    RETURN_IF_ERROR(disk().rename(file_->path(), path(segment_name(base_))));
+    drop_file();
     return base::ok();
 }
 
-void Segment::discard_copy() { disk_->remove(file_->path()).IgnoreError(); }
+void Segment::discard_copy() { disk().remove(file()->path()).IgnoreError(); }
+
+const std::shared_ptr<SegmentFile>& Segment::file() const {
+    is_used_ = true;
+    if (!file_ && has_file_)
+        file_ = std::make_shared<SegmentFile>(disk(), path(segment_name(base_)), bytes_);
+    return file_;
+}
+
+void Segment::drop_file() {
+    if (file_) std::exchange(file_, nullptr)->detach();
+}
+
+/// Whoever has the file may compare it with file() later, to see that the segment is the same.
+void Segment::release() {
+    if (file_.use_count() == 1) drop_file();
+    if (!index_ || !index_saved_) return;
+    released_entries_ = static_cast<uint32_t>(index_->size());
+    index_.reset();
+}
+
+void Segment::release_if_idle() {
+    if (std::exchange(is_used_, false)) return;
+    // The index of a damaged segment would make the next start trust it.
+    if (!index_saved_ && !has_index_gap_ && !damaged_) save_index().IgnoreError();
+    release();
+}
+
+base::Status Segment::keep_open() {
+    RETURN_IF_ERROR(file()->open_and_detach());
+    const auto& index_file = index().file();
+    if (index_file && !index_file->open_and_detach().ok()) forget_index();
+    return base::ok();
+}
+
+void Segment::retire() {
+    if (!file_) return;
+    if (file_.use_count() > 1 && OpenFiles::of_process().has_room_for_removed())
+        file_->open_and_detach().IgnoreError();
+    file_->detach();
+}
 
 base::Status Segment::mark_damaged(base::Offset end) {
+    unload_index_file();
     damaged_ = true;
     end_ = end;
-    bytes_ = file_->size();
+    bytes_ = file()->size();
     index_saved_ = false;
     const std::string index = path(index_name(base_));
-    if (!disk_->exists(index)) return base::ok();
-    RETURN_IF_ERROR(disk_->remove(index));
-    return disk_->sync_directory(directory_);
+    if (!disk().exists(index)) return base::ok();
+    RETURN_IF_ERROR(disk().remove(index));
+    return disk().sync_directory(location_->directory);
 }
 
 base::Result<bool> Segment::load_summary(base::Offset end) {
-    auto summary = SparseIndex::load(*disk_, path(index_name(base_)), index_);
+    SparseIndex loaded;
+    auto summary = SparseIndex::load(disk(), path(index_name(base_)), loaded);
     if (!summary.ok()) {
         if (absl::IsNotFound(summary.status()) || absl::IsDataLoss(summary.status())) return false;
         return summary.status();
     }
-    if (summary->base != base_ || summary->end != end || summary->bytes != file_->size()) {
-        index_ = SparseIndex();
+    if (summary->base != base_ || summary->end != end || summary->bytes != file()->size())
         return false;
-    }
-    end_ = summary->end;
-    bytes_ = summary->bytes;
-    empty_batches_end_ = bytes_;
-    first_timestamp_ = summary->first_timestamp;
-    newest_ = summary->newest;
-    written_at_ = summary->written_at;
-    indexed_from_ = 0;
-    since_entry_ = 0;
-    index_saved_ = true;
+    index() = std::move(loaded);
+    set_summary(*summary);
     return true;
 }
 
+void Segment::set_summary(const SegmentSummary& summary) {
+    end_ = summary.end;
+    bytes_ = summary.bytes;
+    empty_batches_end_ = bytes_;
+    first_timestamp_ = summary.first_timestamp;
+    newest_ = summary.newest;
+    written_at_ = summary.written_at;
+    index_saved_ = true;
+}
+
 base::Status Segment::resume_at(const SegmentCut& cut) {
-    if (file_->size() < cut.bytes) {
-        return base::data_loss(file_->path() + " ends at byte " + std::to_string(file_->size()) +
+    if (file()->size() < cut.bytes) {
+        return base::data_loss(file()->path() + " ends at byte " + std::to_string(file()->size()) +
                                ", before the recovery point at " + std::to_string(cut.bytes));
     }
     if (cut.bytes > 0) {
-        Scan first(*file_, 0, cut.bytes, Scan::Depth::headers);
+        Scan first(*file(), 0, cut.bytes, Scan::Depth::headers);
         RETURN_IF_ERROR(first.next().status());
         first_timestamp_ = first.header().max_timestamp();
     }
@@ -163,20 +212,18 @@ base::Status Segment::resume_at(const SegmentCut& cut) {
     bytes_ = cut.bytes;
     empty_batches_end_ = bytes_;
     newest_ = cut.newest;
-    index_ = SparseIndex();
-    indexed_from_ = cut.bytes;
-    since_entry_ = 0;
+    forget_index();
     return base::ok();
 }
 
 base::Status Segment::take_in_rest(base::LeaderEpoch& last_epoch) {
-    Scan scan(*file_, bytes_, file_->size(), Scan::Depth::whole);
+    Scan scan(*file(), bytes_, file()->size(), Scan::Depth::whole);
     while (true) {
         ASSIGN_OR_RETURN(const bool more, scan.next());
         if (!more) return base::ok();
         const auto& header = scan.header();
         if (header.base_offset() != end_ || header.leader_epoch() < last_epoch) {
-            return base::data_loss(file_->path() + " at byte " + std::to_string(scan.position()) +
+            return base::data_loss(file()->path() + " at byte " + std::to_string(scan.position()) +
                                    ": offset " + std::to_string(header.base_offset()) +
                                    " of epoch " + std::to_string(header.leader_epoch()) +
                                    " does not follow offset " + std::to_string(end_ - 1) +
@@ -187,16 +234,12 @@ base::Status Segment::take_in_rest(base::LeaderEpoch& last_epoch) {
     }
 }
 
-void Segment::make_active() {
-    if (index_.unload_file().ok()) return;
-    index_ = SparseIndex();
-    indexed_from_ = bytes_;
-}
-
 base::Status Segment::append(std::span<const base::View> pieces) {
-    auto written = file_->append(pieces);
+    auto written = file()->append(pieces);
     if (written.ok()) return written;
-    if (auto back = file_->truncate(bytes_); !back.ok()) {
+    // It may not even have been opened.
+    if (absl::IsResourceExhausted(written) && file()->size() == bytes_) return written;
+    if (auto back = file()->truncate(bytes_); !back.ok()) {
         return base::unavailable(base::message(written) + "; and then " + base::message(back));
     }
     return written;
@@ -204,13 +247,7 @@ base::Status Segment::append(std::span<const base::View> pieces) {
 
 void Segment::note(const kafka::BatchView& header, uint64_t size, base::TimestampMs now) {
     if (bytes_ == 0) first_timestamp_ = header.max_timestamp();
-    const bool indexable = header.base_offset() - base_ <= most_relative;
-    if (bytes_ > 0 && since_entry_ > interval_ && indexable) {
-        index_.add({static_cast<uint32_t>(header.base_offset() - base_),
-                    static_cast<uint32_t>(bytes_), newest_});
-        since_entry_ = 0;
-    }
-    since_entry_ += size;
+    add_entry_if_due(header, size, all());
     bytes_ += size;
     if (header.count() == 0) empty_batches_end_ = bytes_;
     end_ = header.next_offset();
@@ -219,70 +256,19 @@ void Segment::note(const kafka::BatchView& header, uint64_t size, base::Timestam
     index_saved_ = false;
 }
 
-base::Status Segment::rebuild_index() const {
-    index_ = SparseIndex();
-    indexed_from_ = 0;
-    since_entry_ = 0;
-    base::TimestampMs newest = -1;
-    Scan scan(*file_, 0, bytes_, Scan::Depth::headers);
-    while (true) {
-        ASSIGN_OR_RETURN(const bool more, scan.next());
-        if (!more) return base::ok();
-        const auto& header = scan.header();
-        if (header.base_offset() < base_ || header.next_offset() > end_) {
-            return base::data_loss(file_->path() + " at byte " + std::to_string(scan.position()) +
-                                   ": offset " + std::to_string(header.base_offset()) +
-                                   " does not belong here");
-        }
-        const bool indexable = header.base_offset() - base_ <= most_relative;
-        if (scan.position() > 0 && since_entry_ > interval_ && indexable) {
-            index_.add({static_cast<uint32_t>(header.base_offset() - base_),
-                        static_cast<uint32_t>(scan.position()), newest});
-            since_entry_ = 0;
-        }
-        since_entry_ += scan.size();
-        newest = std::max(newest, header.max_timestamp());
-    }
-}
-
-base::Status Segment::complete_index() const {
-    return indexed_from_ == 0 ? base::ok() : rebuild_index();
-}
-
-/// An entry that a search finds in an index file is checked against the segment itself: a file
-/// from another time could have the right checksum.
-template <class Search>
-base::Result<IndexEntry> Segment::search(Search search) const {
-    RETURN_IF_ERROR(complete_index());
-    auto found = search(index_);
-    if (index_.in_memory()) return found;
-    if (found.ok()) {
-        std::array<std::byte, sizeof(base::Offset)> offset;
-        ASSIGN_OR_RETURN(const size_t count, file_->read_at(found->position, offset));
-        if (count == offset.size() &&
-            base::load_be<base::Offset>(offset.data()) == base_ + found->relative_offset) {
-            return found;
-        }
-    } else if (!absl::IsDataLoss(found.status())) {
-        return found;
-    }
-    RETURN_IF_ERROR(rebuild_index());
-    return search(index_);
-}
-
 base::Result<BatchPlace> Segment::find(base::Offset offset) const {
     CHECK(offset >= base_ && offset < end_) << " offset " << offset;
-    const auto relative = relative_to(base_, offset);
+    const auto relative = relative_offset(offset);
     ASSIGN_OR_RETURN(const IndexEntry from,
                      search([&](const SparseIndex& i) { return i.at_offset(relative); }));
-    Scan scan(*file_, from.position, bytes_, Scan::Depth::headers);
+    Scan scan(*file(), from.position, bytes_, Scan::Depth::headers);
     while (true) {
         ASSIGN_OR_RETURN(const bool more, scan.next());
         const auto& header = scan.header();
         const bool misplaced = scan.position() == from.position &&
                                header.base_offset() != base_ + from.relative_offset;
         if (!more || misplaced || header.base_offset() > offset) {
-            return base::data_loss(file_->path() + " at byte " + std::to_string(scan.position()) +
+            return base::data_loss(file()->path() + " at byte " + std::to_string(scan.position()) +
                                    ": no batch holds offset " + std::to_string(offset));
         }
         if (header.next_offset() > offset) {
@@ -299,7 +285,7 @@ base::Result<SegmentCut> Segment::run(uint64_t position, base::Offset limit, uin
     ASSIGN_OR_RETURN(IndexEntry from,
                      search([&](const SparseIndex& i) { return i.at_position(goal); }));
     if (base_ + from.relative_offset > limit) {
-        const auto relative = relative_to(base_, limit);
+        const auto relative = relative_offset(limit);
         ASSIGN_OR_RETURN(from, search([&](const SparseIndex& i) { return i.at_offset(relative); }));
     }
     SegmentCut cut{position, base_, newest_};
@@ -307,7 +293,7 @@ base::Result<SegmentCut> Segment::run(uint64_t position, base::Offset limit, uin
         cut = {from.position, base_ + from.relative_offset, newest_};
     }
     // Not a step further than asked: damage there is another read's to report.
-    Scan scan(*file_, cut.bytes, bytes_, Scan::Depth::headers);
+    Scan scan(*file(), cut.bytes, bytes_, Scan::Depth::headers);
     while (cut.end < limit && (cut.bytes < goal || cut.bytes == position)) {
         ASSIGN_OR_RETURN(const bool more, scan.next());
         const auto& header = scan.header();
@@ -326,11 +312,11 @@ base::Result<uint64_t> Segment::search_from(base::TimestampMs goal) const {
 
 base::Result<SegmentCut> Segment::prefix(base::Offset offset) const {
     if (offset >= end_) return all();
-    const auto relative = relative_to(base_, offset);
+    const auto relative = relative_offset(offset);
     ASSIGN_OR_RETURN(const IndexEntry from,
                      search([&](const SparseIndex& i) { return i.at_offset(relative); }));
     SegmentCut cut{from.position, base_ + from.relative_offset, from.newest_before};
-    Scan scan(*file_, from.position, bytes_, Scan::Depth::headers);
+    Scan scan(*file(), from.position, bytes_, Scan::Depth::headers);
     while (true) {
         ASSIGN_OR_RETURN(const bool more, scan.next());
         const auto& header = scan.header();
@@ -342,53 +328,45 @@ base::Result<SegmentCut> Segment::prefix(base::Offset offset) const {
 base::Status Segment::cut_back(const SegmentCut& cut) {
     ++truncations_;
     if (damaged_) RETURN_IF_ERROR(resume_at(cut));
-    make_active();
-    RETURN_IF_ERROR(remove_index(*disk_, directory_, base_));
-    if (file_->size() > cut.bytes) RETURN_IF_ERROR(file_->truncate(cut.bytes));
+    unload_index_file();
+    RETURN_IF_ERROR(remove_index(disk(), location_->directory, base_));
+    if (file()->size() > cut.bytes) RETURN_IF_ERROR(file()->truncate(cut.bytes));
     end_ = cut.end;
     bytes_ = cut.bytes;
     newest_ = cut.newest;
     empty_batches_end_ = std::min(empty_batches_end_, bytes_);
     if (bytes_ == 0) first_timestamp_ = -1;
-    index_.cut_back(bytes_);
-    indexed_from_ = std::min(indexed_from_, bytes_);
+    index().cut_back(bytes_);
+    has_index_gap_ = has_index_gap_ && bytes_ > 0;
     since_entry_ = 0;
     index_saved_ = false;
     damaged_ = false;
     return base::ok();
 }
 
-void Segment::relocate(io::Disk& disk, const std::string& directory, std::shared_ptr<io::File> file,
-                       std::shared_ptr<io::File> index) {
-    disk_ = &disk;
-    directory_ = directory;
-    file_ = std::move(file);
-    index_saved_ = index_saved_ && index != nullptr;
-    if (index_.in_memory()) return;
-    if (index) return index_.replace_file(std::move(index));
-    index_ = SparseIndex();
-    indexed_from_ = bytes_;
+void Segment::relocate(LocationPtr location, bool has_index) {
+    drop_file();
+    location_ = std::move(location);
+    index_saved_ = index_saved_ && has_index;
+    if (index_saved_) release();
+    else if (!index().in_memory()) forget_index();
 }
-
-uint32_t Segment::relative_offset(base::Offset offset) const { return relative_to(base_, offset); }
 
 SegmentSummary Segment::summary() const {
     return {base_, end_, bytes_, first_timestamp_, newest_, written_at_};
 }
 
-base::Result<std::shared_ptr<io::File>> Segment::save_index() {
-    RETURN_IF_ERROR(complete_index());
-    make_active();
-    ASSIGN_OR_RETURN(auto file, index_.save(*disk_, path(index_name(base_)), summary()));
-    index_saved_ = true;
-    return file;
+base::Status Segment::remove() {
+    retire();
+    return remove_segment(disk(), location_->directory, base_);
 }
 
 base::Result<std::string> Segment::mark_deleted() {
+    retire();
     const std::string from = path(segment_name(base_));
     const std::string to = from + std::string(deleted_suffix);
-    RETURN_IF_ERROR(disk_->rename(from, to));
-    RETURN_IF_ERROR(remove_index(*disk_, directory_, base_));
+    RETURN_IF_ERROR(disk().rename(from, to));
+    RETURN_IF_ERROR(remove_index(disk(), location_->directory, base_));
     return to;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "absl/functional/function_ref.h"
 #include "common/base/bytes.h"
 #include "common/base/ids.h"
 #include "common/base/status.h"
@@ -13,6 +14,7 @@
 #include "common/kafka/records/batch.h"
 #include "storage/index.h"
 #include "storage/scan.h"
+#include "storage/segment_file.h"
 
 namespace storage {
 
@@ -28,6 +30,7 @@ inline constexpr std::string_view copy_suffix = ".copy";  // what is to replace 
 inline constexpr std::string_view cleaned_suffix = ".cleaned";  // and what the cleaner has made
 /// The base offset in a segment's file name; nothing for any other name.
 std::optional<base::Offset> parse_segment_name(std::string_view name);
+std::optional<base::Offset> parse_index_name(std::string_view name);
 
 /// Removes a segment's index file, if it has one.
 base::Status remove_index(io::Disk&, const std::string& directory, base::Offset);
@@ -54,21 +57,35 @@ struct SegmentCut {
 };
 
 /// One file of record batches and its index. Knows offsets and timestamps of what it holds; the
-/// contents are a Log's to decide on.
+/// contents are a Log's to decide on. A closed one that is not being read is no more than this
+/// object: see release().
 class Segment {
   public:
+    /// Shared by the segments of a log.
+    struct Location {
+        io::Disk* disk = nullptr;
+        std::string directory;
+    };
+    using LocationPtr = std::shared_ptr<const Location>;
+    static LocationPtr location_of(io::Disk& disk, std::string directory) {
+        return std::make_shared<const Location>(Location{&disk, std::move(directory)});
+    }
+
     /// One without a file, and so without records, until make_file().
-    static std::unique_ptr<Segment> planned(io::Disk&, const std::string& directory,
-                                            base::Offset base, base::TimestampMs now);
+    static std::unique_ptr<Segment> planned(LocationPtr, base::Offset base, base::TimestampMs now);
     /// A new file; kAlreadyExists if one is there. An index file left behind is removed.
     base::Status make_file();
     /// Both of these.
-    static base::Result<std::unique_ptr<Segment>> create(io::Disk&, const std::string& directory,
-                                                         base::Offset base, base::TimestampMs now);
+    static base::Result<std::unique_ptr<Segment>> create(LocationPtr, base::Offset base,
+                                                         base::TimestampMs now);
     /// An existing file, about which only base and bytes() are known until load_summary(),
     /// resume_at() or take_in_rest() has told more.
-    static base::Result<std::unique_ptr<Segment>> open(io::Disk&, const std::string& directory,
-                                                       base::Offset base, base::TimestampMs now);
+    static base::Result<std::unique_ptr<Segment>> open(LocationPtr, base::Offset base,
+                                                       base::TimestampMs now);
+    /// A closed one with an index file of so many entries. Neither file is opened yet.
+    static std::unique_ptr<Segment> from_summary(LocationPtr, const SegmentSummary&,
+                                                 uint32_t index_entries, base::TimestampMs now);
+    ~Segment();
 
     /// One that is to take the place of another: its file, empty, has a name of its own until
     /// take_place().
@@ -97,8 +114,25 @@ class Segment {
     base::Status take_in_rest(base::LeaderEpoch& last_epoch);
     /// Bytes between two entries of the index, from now on.
     void set_index_interval(uint32_t bytes) { interval_ = bytes; }
-    /// Brings the index into memory: batches will be appended.
-    void make_active();
+    /// After a crash: uses the index file for the prefix that it covers, or removes it if it covers
+    /// records that are lost.
+    base::Status adopt_index_prefix();
+    /// Brings the whole index into memory, as its file is about to go.
+    void unload_index_file();
+    /// For the active segment: moves the older entries of a large index to its file.
+    void shrink_index() {
+        if (index_ && index_->is_large()) move_old_entries();
+    }
+
+    /// For a closed segment: frees its descriptors and its index, unless a reader has them.
+    void release();
+    /// Like release() if it was not used since the last call. Saves an index that was rebuilt.
+    void release_if_idle();
+    /// Keeps it readable while its files are removed or replaced.
+    base::Status keep_open();
+    /// Call before its files are removed or replaced, and it is destroyed. If descriptors allow,
+    /// readers that have its file can still finish.
+    void retire();
 
     base::Offset base() const { return base_; }
     base::Offset end() const { return end_; }
@@ -114,9 +148,12 @@ class Segment {
     base::TimestampMs age_mark() const { return newest_ >= 0 ? newest_ : written_at_; }
     SegmentCut all() const { return {bytes_, end_, newest_}; }
     /// Null while it is only planned.
-    const std::shared_ptr<io::File>& file() const { return file_; }
-    bool has_file() const { return file_ != nullptr; }
-    size_t index_bytes() const { return index_.size() * SparseIndex::entry_bytes; }
+    const std::shared_ptr<SegmentFile>& file() const;
+    bool has_file() const { return has_file_; }
+    const LocationPtr& location() const { return location_; }
+    SegmentSummary summary() const;
+    size_t index_entries() const { return index_ ? index_->size() : released_entries_; }
+    size_t index_bytes() const { return index_entries() * SparseIndex::entry_bytes; }
 
     /// Appends whole, numbered batches to the file. After an error the file is as long as bytes()
     /// says, unless truncating it back failed too: then kUnavailable.
@@ -144,47 +181,59 @@ class Segment {
     base::Status cut_back(const SegmentCut&);
     /// How often it was cut back: bytes that were read before may have changed.
     uint64_t truncations() const { return truncations_; }
-    /// Continues in identical copies of its files in another directory. `index` may be null.
-    void relocate(io::Disk&, const std::string& directory, std::shared_ptr<io::File> file,
-                  std::shared_ptr<io::File> index);
+    /// Continues in identical copies of its files in another directory.
+    void relocate(LocationPtr, bool has_index);
     /// Writes the index file, not synced.
-    base::Result<std::shared_ptr<io::File>> save_index();
+    base::Result<std::shared_ptr<SegmentFile>> save_index();
     /// Whether the index file speaks of all that is here.
     bool index_saved() const { return index_saved_; }
     /// Removes both files, or renames the segment's for removal later.
-    base::Status remove() { return remove_segment(*disk_, directory_, base_); }
+    base::Status remove();
     base::Result<std::string> mark_deleted();
 
   private:
-    Segment(io::Disk&, std::string directory, base::Offset base, base::TimestampMs now);
-    std::string path(const std::string& name) const { return directory_ + "/" + name; }
-    SegmentSummary summary() const;
+    Segment(LocationPtr, base::Offset base, base::TimestampMs now);
+    io::Disk& disk() const { return *location_->disk; }
+    std::string path(const std::string& name) const { return location_->directory + "/" + name; }
+    void set_summary(const SegmentSummary&);
+    void drop_file();
     uint32_t relative_offset(base::Offset) const;
+
+    // segment_index.cc
+    SparseIndex& index() const;
+    /// Leaves the index empty, to be rebuilt when a search needs it.
+    void forget_index() const;
+    void add_entry_if_due(const kafka::BatchView& header, uint64_t size,
+                          const SegmentCut& before) const;
+    void move_old_entries();
     /// Makes the index cover the whole segment, from the segment if the file is of no use.
     base::Status complete_index() const;
     base::Status rebuild_index() const;
-    template <class Search>
-    base::Result<IndexEntry> search(Search) const;
+    base::Status index_from(SegmentCut) const;
+    base::Result<IndexEntry> search(
+        absl::FunctionRef<base::Result<IndexEntry>(const SparseIndex&)>) const;
 
-    io::Disk* disk_;
-    std::string directory_;
+    LocationPtr location_;
     base::Offset base_;
     base::Offset end_;
-    std::shared_ptr<io::File> file_;
     uint64_t bytes_ = 0;
     uint64_t empty_batches_end_ = 0;
     base::TimestampMs first_timestamp_ = -1;
     base::TimestampMs newest_ = -1;
     base::TimestampMs written_at_;
     base::TimestampMs created_at_;
+    mutable std::shared_ptr<SegmentFile> file_;  // null while it is released or only planned
     // The index is a cache of what the file says: searches may complete or rebuild it.
-    mutable SparseIndex index_;
-    mutable uint64_t indexed_from_ = 0;  // entries below are missing
-    mutable uint64_t since_entry_ = 0;   // bytes since the last entry
+    mutable std::unique_ptr<SparseIndex> index_;  // null while it is released or empty
+    uint32_t released_entries_ = 0;
+    mutable uint32_t since_entry_ = 0;  // bytes since the last entry
     uint32_t interval_ = 4096;
-    bool index_saved_ = false;
+    uint32_t truncations_ = 0;
+    mutable bool has_index_gap_ = false;  // entries after those of the index file are missing
+    mutable bool index_saved_ = false;
+    mutable bool is_used_ = false;  // since the last release_if_idle()
+    bool has_file_ = false;
     bool damaged_ = false;
-    uint64_t truncations_ = 0;
 };
 
 }  // namespace storage

@@ -41,8 +41,8 @@ struct PlannedRead {
     }
 };
 
-void read_headers(const io::File& file, uint64_t end) {
-    Scan scan(file, 0, end, Scan::Depth::headers);
+void read_headers(const io::File& file, uint64_t from, uint64_t end) {
+    Scan scan(file, from, end, Scan::Depth::headers);
     while (scan.next().value_or(false)) continue;
 }
 
@@ -50,27 +50,32 @@ void read_headers(const io::File& file, uint64_t end) {
 
 uint64_t Segment::plan_read(base::Offset offset, uint64_t max_bytes, ReadAhead& to) const {
     if (damaged_ || offset >= end_) return 0;
-    if (indexed_from_ > 0) {  // the read begins with rebuild_index()
-        if (!file_->is_cached(0, bytes_))
-            to.add([file = file_, end = bytes_] { read_headers(*file, end); });
+    if (has_index_gap_) {  // the read begins with complete_index()
+        if (const auto& filed = index().file()) to.add_if_missing(filed, 0, filed->size());
+        const uint64_t from = index().filed().bytes;
+        if (!file()->is_cached(from, bytes_ - from))
+            to.add([file = file(), from, end = bytes_] { read_headers(*file, from, end); });
         return 0;
     }
     // The batch may begin an interval after its entry, and the goal then lies that much further.
-    const PlannedRead read{.file = file_,
+    const PlannedRead read{.file = file(),
                            .segment_bytes = bytes_,
                            .scan_bytes = 3 * uint64_t{interval_} + Scan::header_piece,
                            .relative_offset = relative_offset(offset),
                            .max_bytes = max_bytes};
-    const io::File* index_file = index_.file();
-    if (index_file == nullptr || index_file->is_cached(0, index_file->size()))
-        return read.plan(index_, to);
-    to.add([read, index = index_, extent = to.extent()] {
+    const auto& index_file = index().file();
+    if (!index_->needs_file(read.relative_offset) || index_file->is_cached(0, index_file->size()))
+        return read.plan(*index_, to);
+    to.add([read, index = *index_, extent = to.extent()] {
         index.file()->cache(0, index.file()->size(), 0);
         ReadAhead rest(extent);
         read.plan(index, rest);
         rest.run();
     });
-    return 0;
+    if (offset <= base_) return max_bytes - std::min(max_bytes, bytes_);
+    // Only the index knows whether the read reaches the next segment, so this errs towards it.
+    const double rest = static_cast<double>(end_ - offset) / static_cast<double>(end_ - base_);
+    return rest * static_cast<double>(bytes_) < 2 * static_cast<double>(max_bytes) ? max_bytes : 0;
 }
 
 }  // namespace storage

@@ -61,6 +61,8 @@ class SharedSync {
     virtual void write_behind() {}
     /// A write-back without pauses, for a caller that waits. Also speeds up one in progress.
     virtual base::Status write_back_now() { return write_back(); }
+    /// Like write_back(), and then overwrites its own copies of records if logs have removed any.
+    virtual base::Status wipe() { return write_back(); }
     /// Whether space will run out in a few runs, unless the write-back in progress ends first.
     virtual bool is_crowded() const { return false; }
     /// Call after all logs are closed. No sync is accepted afterwards.

@@ -55,7 +55,9 @@ class ColdDisk final : public DiskView {
         void cache(uint64_t position, uint64_t size, uint64_t) const override {
             disk_.access(*this, position, size, Access::load);
         }
-        int descriptor() const override { return -1; }  // sendfile would go unnoticed
+        BorrowedDescriptor descriptor() const override {
+            return {};
+        }  // sendfile would go unnoticed
 
       private:
         ColdDisk& disk_;

@@ -11,6 +11,12 @@
 
 namespace io {
 
+/// A file's descriptor, which stays open as long as `owner` lives.
+struct BorrowedDescriptor {
+    int number = -1;                              // -1: there is none
+    std::shared_ptr<const void> owner = nullptr;  // null: as long as the file lives
+};
+
 /// An open file. Appends and truncation come from its one owner; read_at and sync may be called
 /// from any thread beside them.
 class File {
@@ -48,8 +54,8 @@ class File {
     virtual bool has_async_writer() const { return false; }
     /// Bytes, as appended; known without a system call.
     virtual uint64_t size() const = 0;
-    /// For sendfile; -1 where there is none.
-    virtual int descriptor() const { return -1; }
+    /// For sendfile.
+    virtual BorrowedDescriptor descriptor() const { return {}; }
     virtual const std::string& path() const = 0;
 };
 
@@ -105,6 +111,7 @@ class Disk {
     /// Names (not paths) of all entries, sorted.
     virtual base::Result<std::vector<std::string>> list(const std::string& path) = 0;
     virtual bool exists(const std::string& path) = 0;
+    virtual base::Result<uint64_t> file_size(const std::string& path) = 0;
     virtual base::Result<uint64_t> free_bytes(const std::string& path) = 0;
     /// kFailedPrecondition if another process holds it.
     virtual base::Result<std::unique_ptr<DirectoryLock>> lock(const std::string& directory) = 0;

@@ -39,6 +39,9 @@ class DiskView : public Disk {
         return disk_.list(path);
     }
     bool exists(const std::string& path) override { return disk_.exists(path); }
+    base::Result<uint64_t> file_size(const std::string& path) override {
+        return disk_.file_size(path);
+    }
     base::Result<uint64_t> free_bytes(const std::string& path) override {
         return disk_.free_bytes(path);
     }
@@ -80,7 +83,7 @@ class FileView : public File {
     }
     bool has_async_writer() const override { return file_->has_async_writer(); }
     uint64_t size() const override { return file_->size(); }
-    int descriptor() const override { return file_->descriptor(); }
+    BorrowedDescriptor descriptor() const override { return file_->descriptor(); }
     const std::string& path() const override { return file_->path(); }
 
   private:

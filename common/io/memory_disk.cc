@@ -343,6 +343,13 @@ bool MemoryDisk::exists(const std::string& path) {
     return state_->tree.find(path) != nullptr;
 }
 
+base::Result<uint64_t> MemoryDisk::file_size(const std::string& path) {
+    std::lock_guard lock(state_->mutex);
+    const Node node = state_->tree.find(path);
+    if (!node) return base::not_found(not_there(path));
+    return node->bytes.size();
+}
+
 base::Result<uint64_t> MemoryDisk::free_bytes(const std::string& path) {
     std::lock_guard lock(state_->mutex);
     if (!state_->tree.find(path)) return base::not_found(not_there(path));

@@ -41,6 +41,7 @@ class MemoryDisk : public Disk {
     base::Result<std::unique_ptr<Volume>> volume(const std::string& path) override;
     base::Result<std::vector<std::string>> list(const std::string& path) override;
     bool exists(const std::string& path) override;
+    base::Result<uint64_t> file_size(const std::string& path) override;
     base::Result<uint64_t> free_bytes(const std::string& path) override;
     base::Result<std::unique_ptr<DirectoryLock>> lock(const std::string& directory) override;
 

@@ -118,7 +118,7 @@ class PosixFile : public File {
     bool has_async_writer() const override { return has_uring_writer(fd_.get()); }
 
     uint64_t size() const override { return size_; }
-    int descriptor() const override { return fd_.get(); }
+    BorrowedDescriptor descriptor() const override { return {fd_.get()}; }
     const std::string& path() const override { return path_; }
 
   private:
@@ -293,6 +293,12 @@ class PosixDisk : public Disk {
     }
 
     bool exists(const std::string& path) override { return ::access(path.c_str(), F_OK) == 0; }
+
+    base::Result<uint64_t> file_size(const std::string& path) override {
+        struct stat info {};
+        if (::stat(path.c_str(), &info) != 0) return errno_status(errno, path + ": stat");
+        return static_cast<uint64_t>(info.st_size);
+    }
 
     base::Result<uint64_t> free_bytes(const std::string& path) override {
         struct statvfs info {};

@@ -9,6 +9,8 @@ namespace {
 /// A file this small needs no index entries, so its offsets may be any distance apart. The few
 /// bytes left of 2^31 removed records should not need a separate file.
 constexpr uint64_t needs_no_index_bytes = 4096;
+/// The sources of a copy stay open while it replaces them. Later passes merge further.
+constexpr size_t max_merged_segments = 64;
 constexpr base::Offset max_indexed_offsets = std::numeric_limits<int32_t>::max();
 
 base::Offset first_uncleanable(const LogFacts& log, const Config& config, base::TimestampMs now) {
@@ -55,7 +57,8 @@ std::vector<Group> group_segments(std::span<const SegmentFacts> segments, base::
         const uint64_t index_bytes = merged.index_bytes + s.index_bytes;
         const bool near =
             s.end - merged.base <= max_indexed_offsets || bytes <= needs_no_index_bytes;
-        if (!out.empty() && merged.base >= start && bytes <= limits.bytes &&
+        const bool has_room = !out.empty() && out.back().count < max_merged_segments;
+        if (has_room && merged.base >= start && bytes <= limits.bytes &&
             index_bytes <= limits.index_bytes && near) {
             merged.bytes = bytes;
             merged.index_bytes = index_bytes;

@@ -22,6 +22,7 @@ class ForgetfulDisk final : public io::DiskView {
 
 CleaningSim::CleaningSim(uint64_t seed, Fault fault, bool journaled)
     : Workload(seed),
+      open_files_(ScopedOpenFiles::limits_for(seed)),
       fault_(fault),
       journaled_(journaled),
       disk_(std::make_unique<io::MemoryDisk>(random_())),

@@ -11,6 +11,7 @@
 #include "storage/cleaner/sim_workload.h"
 #include "storage/cleaner/table_reader.h"
 #include "storage/journal/testing.h"
+#include "storage/open_files_fixture.h"
 #include "storage/partition_log.h"
 #include "storage/store/memory_store.h"
 
@@ -67,6 +68,7 @@ class CleaningSim : Workload {
     void check_lineage(const std::vector<base::Bytes>& found);
     void check_next_records(const std::vector<base::Bytes>& found);
 
+    const ScopedOpenFiles open_files_;
     const Fault fault_;
     const bool journaled_;
     std::unique_ptr<io::MemoryDisk> disk_;

@@ -138,6 +138,7 @@ base::Result<bool> Journal::recover() {
     if (!loss.empty()) RETURN_IF_ERROR(place_.on_loss(loss));
     const journal::Newest& newest = found.newest;
     set_space(journal::Space(side, newest, place_.writer_id));
+    used_bytes_ = {side, side};
     // A power loss would destroy frames that are only cached, and hide all frames after them.
     RETURN_IF_ERROR(journal::rewrite(*file_, newest.side * side, newest.end));
     RETURN_IF_ERROR(file_->sync());
@@ -173,6 +174,8 @@ base::Status Journal::create() {
     RETURN_IF_ERROR(place_.logs.disk->sync_directory(place_.directory));
     const std::lock_guard writing(mutex_);
     file_ = std::move(file);
+    used_bytes_ = {};
+    has_removed_records_ = false;
     set_space(
         journal::Space(bytes_ / 2, {.header = {.file_id = place_.writer_id}}, place_.writer_id));
     RETURN_IF_ERROR(release());
@@ -317,6 +320,8 @@ base::Status Journal::release() {
 /// overwritten.
 base::Status Journal::switch_sides() {
     if (!space_.released()) RETURN_IF_ERROR(release());
+    used_bytes_[space_.side()] = std::max(used_bytes_[space_.side()], space_.end());
+    wiping_side_.reset();
     space_.switch_sides();
     partitions_by_side_[space_.side()].clear();
     wants_write_back_ = true;

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -88,6 +89,9 @@ class Journal final : public SharedSync {
     base::Status write_back_now() override;
     bool wants_write_behind() override { return wants_write_behind_.exchange(false); }
     void write_behind() override;
+    /// Reports that records were removed from a log, which frames may still hold. From any thread.
+    void note_removal() { has_removed_records_ = true; }
+    base::Status wipe() override;
     /// Also writes everything back, so that releases without a journal find it in the segments.
     base::Status close() override;
     /// Call after close(), when nothing in the file is needed any more.
@@ -136,6 +140,12 @@ class Journal final : public SharedSync {
     /// Records the first failure, after which nothing more is written.
     base::Status record_failure(const base::Status&);
 
+    // journal_wipe.cc
+    base::Status wipe_other_side();
+    /// Returns false if there is nothing more to wipe on that side, or frames are written there.
+    base::Result<bool> wipe_chunk(size_t side);
+    base::Status leave_side();
+
     void await_previous_writer() const;
     void open_async_writer();
     bool can_start(std::span<const Sync>) const;
@@ -158,6 +168,9 @@ class Journal final : public SharedSync {
     std::unique_ptr<io::AsyncWriter> async_writer_;  // null if the system has none
     bool in_flight_ = false;                         // `async_writer_` has the newest frame
     journal::Space space_;
+    /// Of each side, how many bytes from its start may be other than zero.
+    std::array<uint64_t, 2> used_bytes_{};
+    std::optional<size_t> wiping_side_;  // the other side, from its release to the next switch
     base::Status health_;
     /// The partitions that have entries on each side.
     std::array<absl::flat_hash_set<base::TopicPartition>, 2> partitions_by_side_;
@@ -166,6 +179,8 @@ class Journal final : public SharedSync {
 
     std::atomic<uint64_t> largest_tail_ = 0;  // 0: no file is ready, and no sync is accepted
     std::atomic<uint64_t> written_back_ = 0;
+    /// An earlier process may have removed some.
+    std::atomic<bool> has_removed_records_ = true;
     std::atomic<bool> has_async_writer_ = false;
     std::atomic<bool> wants_write_back_ = false;
     std::atomic<bool> wants_write_behind_ = false;

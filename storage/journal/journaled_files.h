@@ -1,4 +1,5 @@
 #pragma once
+#include <atomic>
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -17,12 +18,16 @@ class JournaledFiles {
 
     void add(const std::shared_ptr<io::File>&);
     /// Nullopt if a syncfs is needed: there are too many files, or one might not report its errors
-    /// because it is closed or no SegmentFile.
+    /// because it was destroyed with unsynced writes or is no SegmentFile.
     std::optional<Files> to_sync_each() const;
 
   private:
-    std::vector<std::weak_ptr<io::File>> files_;
-    bool has_too_many_ = false;
+    struct Known {
+        std::weak_ptr<io::File> file;
+        std::shared_ptr<const std::atomic<bool>> ended_synced;  // see SegmentFile
+    };
+    std::vector<Known> files_;
+    bool needs_syncfs_ = false;
 };
 
 }  // namespace storage::journal

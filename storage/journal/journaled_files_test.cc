@@ -70,7 +70,7 @@ TEST(JournaledFiles, NeedASyncfsIfTheyAreManyOrOneIsNoSegmentFile) {
     journal::JournaledFiles files;
     journal::JournaledFiles::Files open;
     const auto add_new = [&] {
-        open.push_back(*open_segment_file(disk, std::to_string(open.size()), io::Open::create));
+        open.push_back(*SegmentFile::open(disk, std::to_string(open.size()), io::Open::create));
         files.add(open.back());
     };
     while (open.size() < journal::JournaledFiles::max_files) add_new();

@@ -60,6 +60,9 @@ class Space {
     void switch_sides();
 
     size_t side() const { return side_; }
+    uint64_t side_bytes() const { return side_bytes_; }
+    /// Where the next frame begins on this side.
+    uint64_t end() const { return end_; }
     /// Number of the newest frame.
     uint64_t newest() const { return newest_; }
     /// Records that all frames up to this one are durable in the segments.

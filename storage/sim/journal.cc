@@ -17,7 +17,7 @@ base::Status accept_torn_frame(const std::string& /*why*/) {
 
 void LogSim::write_back() {
     trace_.emplace_back("write back");
-    if (!journal_->write_back().ok()) journal_failed_ = true;
+    if (!(wipes_journal_ ? journal_->wipe() : journal_->write_back()).ok()) journal_failed_ = true;
 }
 
 bool LogSim::open_journal() {

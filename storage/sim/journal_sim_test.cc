@@ -79,7 +79,11 @@ class FaultyDisk final : public io::DiskView {
 class SharedJournalSim {
   public:
     SharedJournalSim(uint64_t seed, JournalFault fault)
-        : random_(seed), fault_(fault), disk_(std::make_unique<io::MemoryDisk>(random_())) {
+        : open_files_(ScopedOpenFiles::limits_for(seed)),
+          wipes_journal_(seed % 3 == 0),
+          random_(seed),
+          fault_(fault),
+          disk_(std::make_unique<io::MemoryDisk>(random_())) {
         CHECK(disk_->make_directories("data").ok() && disk_->sync_directory("/").ok());
         config_.segment_bytes = static_cast<uint32_t>(1000 + below(4000));
         config_.retention_ms = -1;
@@ -159,7 +163,10 @@ class SharedJournalSim {
     }
 
     void write_back() {
-        if (journal_) journal_->write_back().IgnoreError();  // the next sync reports it
+        if (!journal_) return;
+        journal_->note_removal();
+        // The next sync reports a failure.
+        (wipes_journal_ ? journal_->wipe() : journal_->write_back()).IgnoreError();
     }
 
     void append(SimLog& entry) {
@@ -313,6 +320,8 @@ class SharedJournalSim {
             fail("log " + std::to_string(i) + " has other records");
     }
 
+    const ScopedOpenFiles open_files_;
+    const bool wipes_journal_;
     std::mt19937_64 random_;
     const JournalFault fault_;
     LogConfig config_;

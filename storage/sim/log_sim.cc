@@ -18,7 +18,9 @@ base::sim::Exemption repeated_sync_error("logs fenced on a full disk by an earli
 }  // namespace
 
 LogSim::LogSim(uint64_t seed, Mutant mutant, bool journaled)
-    : random_(seed),
+    : open_files_(ScopedOpenFiles::limits_for(seed)),
+      wipes_journal_(seed % 3 == 0),
+      random_(seed),
       mutant_(mutant),
       disk_(std::make_unique<io::MemoryDisk>(random_())),
       store_(std::make_unique<MemoryStore>()),

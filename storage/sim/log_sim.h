@@ -12,6 +12,7 @@
 #include "storage/journal/testing.h"
 #include "storage/lineage.h"
 #include "storage/log.h"
+#include "storage/open_files_fixture.h"
 #include "storage/store/memory_store.h"
 
 namespace storage {
@@ -139,6 +140,8 @@ class LogSim {
     void check_lineage(bool reopened);
     std::string read_all();
 
+    const ScopedOpenFiles open_files_;
+    const bool wipes_journal_;
     std::mt19937_64 random_;
     Mutant mutant_;
     std::unique_ptr<io::MemoryDisk> disk_;

@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "broker/memory_limit.h"
 #include "broker/node/node.h"
 #include "broker/settings.h"
 #include "cli/commands/common/options.h"
@@ -20,6 +21,7 @@
 #include "common/io/heap.h"
 #include "common/io/host.h"
 #include "common/io/watchdog.h"
+#include "storage/open_files.h"
 
 namespace cli {
 namespace {
@@ -141,6 +143,15 @@ std::unique_ptr<io::Watchdog> start_watchdog(const broker::Settings& settings) {
     return nullptr;
 }
 
+config::Configs memory_defaults(const config::ServerProperties& properties) {
+    const auto limit = io::memory_limit();
+    if (!limit) return {};
+    auto defaults = broker::defaults_for_memory_limit(*limit, properties.configs());
+    for (const auto& [option, value] : defaults)
+        spdlog::info("{}={}, to fit the memory limit of {} MiB", option, value, *limit >> 20);
+    return defaults;
+}
+
 base::Status Serve::run() const {
     ignore_closed_pipes();
     log_to_stderr(log_level);
@@ -151,9 +162,11 @@ base::Status Serve::run() const {
         spdlog::info("{}: {} is ignored: {}", ignored.from, ignored.key, ignored.why);
     for (const auto& limit : properties.unenforced)
         spdlog::warn("{}: {} is not enforced: {}", limit.from, limit.key, limit.why);
-    const broker::Settings settings = broker::settings_from(properties);
+    const broker::Settings settings =
+        broker::settings_from(properties, memory_defaults(properties));
     restrict_new_files(settings);
     raise_open_files(settings.max_connections);
+    storage::OpenFiles::of_process().set_descriptor_limit(io::descriptor_limit());
     warn_of_single_endpoint(settings);
     warn_of_rack(settings);
     warn_of_grpc(settings);

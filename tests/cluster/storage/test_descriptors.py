@@ -35,26 +35,33 @@ def set_soft(pid, soft):
     resource.prlimit(pid, resource.RLIMIT_NOFILE, (soft, 2 * LIMIT))
 
 
-def test_too_few_descriptors(cluster):
+def test_more_segments_than_descriptors(cluster):
     cluster.start(under=under(LIMIT, 2 * LIMIT))
     pid = cluster.broker()["pid"]
     assert limits(pid) == [2 * LIMIT, 2 * LIMIT]
     assert f"the limit of open files, {2 * LIMIT}, is low" in cluster.log()
     assert f"max.connections is {LIMIT} instead of 10000" in cluster.log()
+    cluster("topic", "create", "t", "--partitions", PARTITIONS, "--set", "segment.bytes=100")
+    assert all(produce(cluster, p) for _ in range(3) for p in range(PARTITIONS))
+    assert open_files(pid) < LIMIT
+    cluster.local("stop")
+    cluster.start(under=under(LIMIT, LIMIT))
+    assert len(cluster.consume("t")) == 3 * PARTITIONS
+    assert "too many files" not in cluster.log() and "is offline" not in cluster.log()
+
+
+def test_too_few_descriptors(cluster):
+    cluster.start(under=under(LIMIT, 2 * LIMIT))
+    pid = cluster.broker()["pid"]
     cluster("topic", "create", "t", "--partitions", PARTITIONS)
-    set_soft(pid, LIMIT)
+    lowered = open_files(pid) + 40
+    set_soft(pid, lowered)
     taken = next(p for p in range(PARTITIONS) if not produce(cluster, p))
-    assert 20 < taken < LIMIT
-    assert open_files(pid) < LIMIT - LIMIT // 16
+    assert 10 < taken < 40
+    assert open_files(pid) < lowered - lowered // 16
     assert produce(cluster, 0)
     assert "too many files and connections are open" in cluster.log()
     set_soft(pid, 2 * LIMIT)
     wait_until(lambda: produce(cluster, PARTITIONS - 1), "it takes records again")
     assert "stops" not in cluster.log() and "is read-only until" not in cluster.log()
-    # A start under a lower limit serves what it can open, and loses nothing of the rest.
-    cluster.local("stop")
-    cluster.start(under=under(LIMIT, LIMIT))
-    wait_until(lambda: "is offline" in cluster.log(), "a log finds no descriptor")
-    cluster.local("stop")
-    cluster.start()
     assert len(cluster.consume("t")) == taken + 2
