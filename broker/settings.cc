@@ -133,9 +133,10 @@ base::Status check_settings(const Settings& settings) {
     return base::ok();
 }
 
-Settings settings_from(const config::ServerProperties& properties) {
+Settings settings_from(const config::ServerProperties& properties, config::Configs defaults) {
     Settings out;
     out.static_configs = properties.configs();
+    out.static_configs.merge(defaults);
     const config::ConfigView view(out.static_configs);
     const auto count = [&](const char* option) {
         return static_cast<size_t>(view.broker_int(option));

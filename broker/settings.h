@@ -128,6 +128,7 @@ struct Settings {
 base::Status check_settings(const Settings&);
 
 /// The settings of a checked configuration.
-Settings settings_from(const config::ServerProperties&);
+/// `defaults` apply to the options that the properties don't set.
+Settings settings_from(const config::ServerProperties&, config::Configs defaults = {});
 
 }  // namespace broker

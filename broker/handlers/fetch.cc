@@ -44,21 +44,18 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         auto& sessions = call_->local.fetch_sessions;
         const auto opened = sessions.open({request_.session_id, request_.session_epoch, by_id()},
                                           io::monotonic_clock());
-        if (opened.error != ErrorCode::none) {
-            FetchResponse refused;
-            refused.error_code = opened.error;
-            return reply_(refused);
-        }
+        if (opened.error != ErrorCode::none) return refuse(opened.error);
         session_ = opened.session;
-        if (session_) change_session();
-        else if (opened.create && may_have_session())
-            session_ = sessions.create(by_id(), call_->local.random(), io::monotonic_clock());
+        if (session_ && !change_session()) {
+            sessions.close(session_->id());
+            return refuse(ErrorCode::fetch_session_id_not_found);  // the client begins anew
+        }
+        if (opened.create) create_session();
         full_ = !opened.session;
         most_by_quota_ = max_burst(*call_, rights::Quota::consumer_byte_rate);
-        collect();
         // One more, for the part of a millisecond that has gone by already.
         deadline_ = io::monotonic_clock() + request_.max_wait_ms + 1;
-        read();
+        start();
     }
 
   private:
@@ -100,19 +97,73 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
                               .last_fetched_epoch = p.last_fetched_epoch});
     }
 
-    /// A session remembers each of its partitions for as long as it lives.
-    bool may_have_session() const {
-        constexpr size_t most = 10'000;
+    size_t requested_partitions() const {
         size_t partitions = 0;
         for (const auto& topic : request_.topics) partitions += topic.partitions.size();
-        return partitions > 0 && partitions <= most;
+        return partitions;
     }
 
-    void change_session() {
+    void refuse(ErrorCode error) {
+        FetchResponse refused;
+        refused.error_code = error;
+        reply_(refused);
+    }
+
+    /// A session remembers each of its partitions for as long as it lives.
+    void create_session() {
+        constexpr size_t max_partitions = 10'000;
+        const size_t partitions = requested_partitions();
+        if (partitions == 0 || partitions > max_partitions) return;
+        auto& sessions = call_->local.fetch_sessions;
+        auto& budget = call_->services.memory.fetch_sessions;
+        const auto now = io::monotonic_clock();
+        if (budget.is_full()) sessions.evict_idle(now);
+        session_ = sessions.create(by_id(), call_->local.random(), now);
+        if (session_ && !session_->reserve(partitions, budget))
+            sessions.close(std::exchange(session_, nullptr)->id());
+    }
+
+    /// Returns false if the session has outgrown the memory.
+    bool change_session() {
         each_requested([this](FetchWant want) { session_->want(std::move(want)); });
         for (const auto& topic : request_.forgotten_topics_data)
             for (const auto index : topic.partitions)
                 session_->forget(target(topic.topic, topic.topic_id, index));
+        return session_->reserve(session_->wants().size(), call_->services.memory.fetch_sessions);
+    }
+
+    /// A fetch of few partitions is part of what each connection costs. Others take turns while
+    /// memory is short.
+    void start() {
+        constexpr size_t max_uncounted_partitions = 16;
+        constexpr size_t partition_bytes = sizeof(Item) + 256;  // with its watch
+        constexpr base::InstantMs retry_ms = 20;
+        const size_t partitions = full_ ? requested_partitions() : session_->wants().size();
+        if (partitions > max_uncounted_partitions) {
+            auto& budget = call_->services.memory.fetches;
+            if (budget.is_full()) return start_after(retry_ms);
+            memory_ = budget.charge(partitions * partition_bytes);
+        }
+        items_.reserve(partitions);
+        collect();
+        read();
+    }
+
+    /// Holds no memory for its partitions meanwhile.
+    void start_after(base::InstantMs delay_ms) {
+        items_ = std::vector<Item>();
+        memory_ = {};
+        timer_ = call_->local.shard.after(std::chrono::milliseconds(delay_ms),
+                                          [self = shared_from_this()] {
+                                              const auto spent = std::move(self->timer_);
+                                              if (self->reply_.is_open()) self->start();
+                                          });
+    }
+
+    /// Half of the budget is kept for fetches that read, as a watch may last for minutes.
+    bool may_watch() const {
+        const auto& budget = call_->services.memory.fetches;
+        return !memory_ || budget.used() <= budget.size() / 2;
     }
 
     void collect() {
@@ -310,7 +361,9 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         const auto now = io::monotonic_clock();
         if (enough_ || now >= deadline_) return load_records();
         if (!reply_.is_open()) return;
-        wait(deadline_ - now);
+        constexpr base::InstantMs poll_ms = 500;
+        if (may_watch()) wait(deadline_ - now);
+        else start_after(std::min(deadline_ - now, poll_ms));
     }
 
     base::Offset readable_end(const Partition::Read& read) const {
@@ -373,14 +426,14 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
                         const auto partition = partitions.find(id);
                         if (!partition.ok()) return wake();
                         const uint64_t key = (*partition)->watch(beyond, wake, self->committed());
-                        home.run([self, i, key, round] { self->watched(i, key, round); });
+                        home.run([self, i, id, key, round] { self->watched(i, id, key, round); });
                     });
         }
     }
 
-    void watched(size_t i, uint64_t key, uint64_t round) {
+    void watched(size_t i, const base::TopicPartition& id, uint64_t key, uint64_t round) {
         if (round == round_) items_[i].watch = key;
-        else unwatch(items_[i].place.id, key);
+        else unwatch(id, key);
     }
 
     void wake(uint64_t round) {
@@ -552,6 +605,7 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
     bool full_ = true;  // names every partition, changed or not
     uint32_t most_by_quota_ = 0;
     std::vector<Item> items_;
+    io::MemoryHold memory_;  // for `items_`, if they are many
     base::InstantMs deadline_ = 0;
     size_t left_ = 0;
     uint64_t bytes_ = 0;

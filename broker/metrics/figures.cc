@@ -115,12 +115,14 @@ ShardFiguresPtr look_at(const Services& services, const Local& local) {
 QuorumFigures look_at(const controller::Service& service) {
     const auto& raft = service.raft();
     const auto leader = raft.leader();
-    return {.term = raft.term(),
-            .leader = leader ? leader->id : -1,
-            .vote = raft.vote() ? raft.vote()->id : -1,
-            .high_watermark = raft.committed() + 1,
-            .log_end = raft.log().last() + 1,
-            .balance = service.balance()};
+    return {
+        .term = raft.term(),
+        .leader = leader ? leader->id : -1,
+        .vote = raft.vote() ? raft.vote()->id : -1,
+        .high_watermark = raft.committed() + 1,
+        .log_end = raft.log().last() + 1,
+        .balance = service.balance(),
+        .longest_turn_cpu_seconds = std::chrono::duration<double>(io::longest_turn().cpu).count()};
 }
 
 DisksFigures look_at(const std::vector<std::string>& log_dirs) {

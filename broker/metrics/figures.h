@@ -98,6 +98,7 @@ struct QuorumFigures {
     int64_t high_watermark = 0;
     int64_t log_end = 0;
     std::optional<kafka::BalanceStatus> balance = {};  // only on the active controller
+    double longest_turn_cpu_seconds = 0;
 };
 
 /// The disk of a log directory.

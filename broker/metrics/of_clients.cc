@@ -142,8 +142,9 @@ Section of_clients() {
              Kind::gauge,
              "bytes",
              {"budget"},
-             "Memory for large messages: \"requests\" of clients (queued.max.request.bytes), and "
-             "half as much each for \"forwarded\" requests of other brokers and for \"responses\".",
+             "The shares of the memory for clients, which follow queued.max.request.bytes: "
+             "\"requests\", \"forwarded\", \"responses\", \"received\", \"read_ahead\", "
+             "\"pipelines\", \"fetches\" and \"fetch_sessions\".",
              [](const Scrape& s, Samples& to) {
                  for (const auto& one : s.memory) to.add(one.bytes, {one.budget});
              }},

@@ -4,6 +4,7 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include "broker/network/connection_slot.h"
 #include "broker/network/dispatch.h"
 #include "broker/requests/quotas.h"
 #include "broker/requests/relay.h"
@@ -31,98 +32,13 @@ void send_quick_ack(int descriptor) {
     if (descriptor >= 0) ::setsockopt(descriptor, IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
 }
 
+/// Whether running the request a second time changes nothing. A fetch advances its session.
+bool is_repeatable(kafka::ApiKey key) {
+    return effect_of(key) == Effect::reads && key != kafka::ApiKey::fetch &&
+           key != kafka::ApiKey::share_fetch;
+}
+
 }  // namespace
-
-/// The destination of one request's response. A handler that drops it without responding has a bug;
-/// the connection is then closed, so that the client does not wait forever.
-class Connection::Slot : public Responder {
-  public:
-    /// `limited`: the call if its time counts against a quota, or else null.
-    Slot(std::shared_ptr<Connection> connection, Pipeline<Response>::Slot ticket,
-         const kafka::Api& api, CallPtr limited = nullptr)
-        : connection_(std::move(connection)),
-          ticket_(ticket),
-          api_(api),
-          limited_(std::move(limited)) {}
-
-    ~Slot() override {
-        if (connection_) connection_->close("a request got no response");
-    }
-
-    void respond(kafka::Encoded frame,
-                 std::vector<std::vector<storage::FileSlice>> files) override {
-        CHECK(files.size() == frame.splices.size());
-        Response out{.pieces = {}, .memory_bytes = frame.bytes.size()};
-        const base::Slice whole(std::move(frame.bytes));
-        size_t from = 0;
-        for (size_t i = 0; i < files.size(); ++i) {
-            const size_t to = frame.splices[i].position;
-            if (to > from) out.pieces.emplace_back(whole.part(from, to - from));
-            from = to;
-            for (auto& f : files[i])
-                out.pieces.emplace_back(io::FileRange{std::move(f.file), f.position, f.size});
-        }
-        if (from < whole.size()) out.pieces.emplace_back(whole.part(from, whole.size() - from));
-        finish(std::move(out));
-    }
-    void respond(Frame frame) override {
-        Response out{.pieces = {}, .memory_bytes = frame.bytes.size()};
-        for (auto& piece : with_length(std::move(frame))) out.pieces.emplace_back(std::move(piece));
-        finish(std::move(out));
-    }
-    void no_response() override {
-        connection_->leader_view_->pin();  // clients don't read a connection with acks=0
-        finish(std::nullopt);
-    }
-    int32_t throttle_ms(int32_t ms) override {
-        return limited_ ? broker::throttle_ms(*limited_, busy(), ms) : ms;
-    }
-    void pause(std::chrono::milliseconds time) override { connection_->pause(time); }
-    void run_exclusively(base::Function<void()> then) override {
-        const auto connection = connection_;  // `then` may finish this request
-        connection->run_exclusively(ticket_, std::move(then));
-    }
-    void close(const std::string& why) override {
-        std::exchange(connection_, nullptr)->refuse(why);
-    }
-    bool is_open() const override { return connection_->open_; }
-    /// Counts a produce against the connection's window until it is finished.
-    void enter_produce_window(size_t bytes) {
-        produce_bytes_ = bytes;
-        connection_->produce_window_.begin(bytes);
-    }
-    /// The handler has returned to the event loop; the response may follow later.
-    void on_handler_returned() {
-        if (limited_) spend_request_time(*limited_, busy());
-        handled_ = true;
-    }
-
-  private:
-    /// The event loop time spent since the last call. Time spent in later continuations is not
-    /// measured.
-    std::chrono::nanoseconds busy() {
-        if (handled_) return {};
-        const auto now = std::chrono::steady_clock::now();
-        return now - std::exchange(counted_until_, now);
-    }
-    void finish(std::optional<Response> response) {
-        const auto connection = std::exchange(connection_, nullptr);
-        connection->local_.counters.answered(api_, std::chrono::steady_clock::now() - start_time_);
-        if (api_.key == kafka::ApiKey::fetch) connection->fetches_by_quota_ = false;
-        if (produce_bytes_ > 0)
-            connection->produce_window_.complete(produce_bytes_, connection->local_.shard.now());
-        connection->finish(ticket_, std::move(response));
-    }
-
-    std::shared_ptr<Connection> connection_;
-    const Pipeline<Response>::Slot ticket_;
-    const kafka::Api& api_;
-    const std::chrono::steady_clock::time_point start_time_ = std::chrono::steady_clock::now();
-    const CallPtr limited_;
-    std::chrono::steady_clock::time_point counted_until_ = start_time_;
-    size_t produce_bytes_ = 0;
-    bool handled_ = false;
-};
 
 Connection::Connection(Services& services, Local& local, std::unique_ptr<io::Stream> stream,
                        ClientInfo client)
@@ -172,7 +88,13 @@ std::shared_ptr<Relay> Connection::make_relay() {
 bool Connection::can_start_request() const {
     const size_t max_requests = differs(Difference::concurrent_requests) ? max_in_flight : 1;
     if (login_ && login_->is_checking_password()) return false;
-    return !pause_timer_ && pipeline_.size() < max_requests && response_bytes_ < max_response_bytes;
+    if (pause_timer_ || response_wait_ || awaits_reader()) return false;
+    return pipeline_.size() < (services_.memory.pipelines.is_full() ? 1 : max_requests);
+}
+
+bool Connection::awaits_reader() const {
+    return response_bytes_ >= max_response_bytes ||
+           (!writing_.empty() && services_.memory.pipelines.is_full());
 }
 
 bool Connection::admits(kafka::ApiKey key) const {
@@ -306,7 +228,12 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
     if (!relay_ && services_.settings.single_endpoint && client_.origin == Origin::client &&
         (!login_ || login_->principal()))
         relay_ = make_relay();
-    const auto ticket = pipeline_.begin(effect_of(key));
+    run(pipeline_.begin(effect_of(key)), {std::move(frame), request});
+}
+
+void Connection::run(Pipeline<Response>::Slot ticket, Held held, io::MemoryHold response_memory) {
+    const kafka::Request& request = held.request;
+    const auto key = request.api->key;
     auto call = std::make_shared<Call>(Call{.services = services_,
                                             .local = local_,
                                             .version = request.header.api_version,
@@ -315,7 +242,7 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
                                             .listener = client_.listener,
                                             .principal = principal(),
                                             .login = login_,
-                                            .frame = std::move(frame),
+                                            .frame = std::move(held.frame),
                                             .family = family_,
                                             .leader_view = leader_view_,
                                             .refused_batches = refused_batches_,
@@ -324,11 +251,23 @@ void Connection::begin(Frame frame, const kafka::Request& request) {
     const bool limited = (!login_ || login_->principal()) && limits_request_time(*call);
     const auto slot =
         std::make_shared<Slot>(shared_from_this(), ticket, *request.api, limited ? call : nullptr);
-    if (key == kafka::ApiKey::produce) slot->enter_produce_window(call->frame.bytes.size());
+    if (key == kafka::ApiKey::produce) slot->begin_produce(call->frame);
+    else if (is_repeatable(key))
+        slot->allow_repeat(call->frame, request, std::move(response_memory));
     if (key == kafka::ApiKey::fetch)
         fetches_by_quota_ = has_quota(*call, rights::Quota::consumer_byte_rate);
     dispatch(request, std::move(call), slot);
     slot->on_handler_returned();
+}
+
+void Connection::repeat_later(Pipeline<Response>::Slot ticket, Held held, size_t response_bytes) {
+    auto repeat = [this, ticket, held = std::move(held)](io::MemoryHold memory) mutable {
+        const auto spent = std::move(response_wait_);
+        run(ticket, std::move(held), std::move(memory));
+        pump();
+    };
+    response_wait_ =
+        services_.memory.responses.wait(response_bytes, local_.shard, std::move(repeat));
 }
 
 void Connection::finish(Pipeline<Response>::Slot ticket, std::optional<Response> response) {
@@ -336,6 +275,7 @@ void Connection::finish(Pipeline<Response>::Slot ticket, std::optional<Response>
     if (!open_) return;
     if (closing_.is_half_closed()) response.reset();
     if (response) response_bytes_ += response->memory_bytes;
+    if (response && response->blocks_others) ++blocking_responses_;
     pipeline_.finish(ticket, std::move(response));
     if (login_ && login_->principal()) frames_.set_most(services_.settings.max_request_bytes);
     write();
@@ -370,6 +310,8 @@ void Connection::write() {
         if (!status.ok()) return self->close(base::message(status));
         self->last_active_ = io::monotonic_clock();
         for (const auto& response : self->writing_) self->response_bytes_ -= response.memory_bytes;
+        self->blocking_responses_ -=
+            std::ranges::count_if(self->writing_, &Response::blocks_others);
         self->writing_.clear();
         self->write();
         if (self->relay_) self->relay_->resume();
@@ -377,22 +319,22 @@ void Connection::write() {
     });
 }
 
-/// Applies only to responses held in memory, that is, those relayed from other brokers.
+/// Applies only to responses whose memory others wait for.
 bool Connection::is_response_overdue() {
     if (writing_.empty()) return false;
     writing_delay_.tick();
-    if (!relay_ || !services_.memory.responses.contended()) return false;
+    if (!services_.memory.responses.contended()) return false;
+    if (!relay_ && blocking_responses_ == 0) return false;
     size_t bytes = 0;
     for (const auto& response : writing_) bytes += response.memory_bytes;
     return writing_delay_.exceeds(response_limit, bytes);
 }
 
 void Connection::check_frame() {
-    const FrameProgress::Frame frame{
-        .expected = reading_ && frames_.inside_frame(),
-        .blocked_by_client = !reading_ && response_bytes_ >= max_response_bytes,
-        .large_bytes = frames_.large_frame_bytes(),
-        .received = frames_.large_frame_received()};
+    const FrameProgress::Frame frame{.expected = reading_ && frames_.inside_frame(),
+                                     .blocked_by_client = !reading_ && awaits_reader(),
+                                     .large_bytes = frames_.large_frame_bytes(),
+                                     .received = frames_.large_frame_received()};
     switch (
         frame_progress_.check(frame, services_.settings.frame_limit.count(), memory_.contended())) {
         case FrameProgress::Verdict::in_time:
@@ -444,6 +386,7 @@ void Connection::close(const std::string& why) {
     open_ = false;
     spdlog::debug("connection from {} closed: {}", peer_, why);
     memory_wait_.reset();
+    response_wait_.reset();
     close_delay_.reset();
     idle_check_.reset();
     pause_timer_.reset();

@@ -69,6 +69,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
     struct Response {
         std::vector<io::Piece> pieces;
         size_t memory_bytes = 0;
+        io::MemoryHold hold = {};
+        bool blocks_others = false;  // other responses may have to wait for its memory
+    };
+    struct Held {
+        Frame frame;
+        kafka::Request request;  // its body is a view into the frame
     };
     class Slot;
 
@@ -76,10 +82,16 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void pump();
     void read();
     bool can_start_request() const;
+    /// Whether the client has to read responses before another request starts.
+    bool awaits_reader() const;
     bool admits(kafka::ApiKey) const;
     void pause(std::chrono::milliseconds);
     std::shared_ptr<Relay> make_relay();
     void begin(Frame, const kafka::Request&);
+    /// `response_memory` is set when a request runs for the second time.
+    void run(Pipeline<Response>::Slot, Held, io::MemoryHold response_memory = {});
+    /// Runs a request again once there is memory for its response.
+    void repeat_later(Pipeline<Response>::Slot, Held, size_t response_bytes);
     void note_request(const kafka::Request&);
     void handle_raw_token(const Frame&);
     const std::shared_ptr<const Principal>& principal() const;
@@ -118,10 +130,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
     /// See Responder::run_exclusively(). Their requests are in work.
     std::multimap<Pipeline<Response>::Slot, base::Function<void()>> exclusive_waits_;
     ProduceWindow produce_window_;
-    struct Held {
-        Frame frame;
-        kafka::Request request;  // its body is a view into the frame
-    };
     config::ClientFamily family_;
     const std::shared_ptr<LeaderView> leader_view_ = std::make_shared<LeaderView>();
     const std::shared_ptr<RefusedBatches> refused_batches_;  // null if that difference is disabled
@@ -137,11 +145,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::vector<Response> writing_;
     ClientDelay writing_delay_;
     size_t response_bytes_ = 0;
+    ptrdiff_t blocking_responses_ = 0;  // unsent ones with Response::blocks_others
     bool reading_ = false;
     bool pumping_ = false;
     bool open_ = true;
     const base::InstantMs start_time_ = io::monotonic_clock();
-    std::unique_ptr<io::MemoryBudget::Wait> memory_wait_;  // for the partially read frame
+    std::unique_ptr<io::MemoryBudget::Wait> memory_wait_;    // for the partially read frame
+    std::unique_ptr<io::MemoryBudget::Wait> response_wait_;  // see repeat_later()
     base::InstantMs last_active_;
     FrameProgress frame_progress_;
 };

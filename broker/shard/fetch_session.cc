@@ -44,6 +44,16 @@ bool FetchSession::must_tell(const FetchTarget& target, const FetchFound& found)
     return tell;
 }
 
+bool FetchSession::reserve(size_t partitions, io::MemoryBudget& budget) {
+    // A node of the list, and a slot of the table, which may be half empty.
+    constexpr size_t partition_bytes = sizeof(FetchWant) + 32 + 2 * (sizeof(FetchTarget) + 8);
+    if (partitions <= reserved_partitions_) return true;
+    if (budget.is_full()) return false;
+    reserved_partitions_ = partitions;
+    memory_ = budget.charge(partitions * partition_bytes);
+    return true;
+}
+
 FetchSessions::Opened FetchSessions::open(const Head& head, base::InstantMs now) {
     constexpr int32_t full = 0, closing = -1;
     if (head.epoch == full || head.epoch == closing) {
@@ -63,7 +73,8 @@ FetchSessions::Opened FetchSessions::open(const Head& head, base::InstantMs now)
 
 std::shared_ptr<FetchSession> FetchSessions::create(bool by_id, uint64_t random,
                                                     base::InstantMs now) {
-    if (!make_room(now)) return nullptr;
+    if (sessions_.size() >= slots_) evict_idle(now);
+    if (sessions_.size() >= slots_) return nullptr;
     auto drawn = static_cast<uint32_t>(random) & 0x7fffffff;
     while (drawn == 0 || sessions_.contains(static_cast<int32_t>(drawn)))
         drawn = (drawn + 1) & 0x7fffffff;
@@ -75,14 +86,9 @@ std::shared_ptr<FetchSession> FetchSessions::create(bool by_id, uint64_t random,
 
 void FetchSessions::close(int32_t id) { sessions_.erase(id); }
 
-bool FetchSessions::make_room(base::InstantMs now) {
-    if (sessions_.size() < slots_) return true;
-    const auto oldest = std::min_element(
-        sessions_.begin(), sessions_.end(),
-        [](const auto& a, const auto& b) { return a.second.used < b.second.used; });
-    if (oldest == sessions_.end() || now - oldest->second.used < evictable_after_ms) return false;
-    sessions_.erase(oldest);
-    return true;
+void FetchSessions::evict_idle(base::InstantMs now) {
+    absl::erase_if(sessions_,
+                   [now](const auto& one) { return now - one.second.used >= evictable_after_ms; });
 }
 
 }  // namespace broker

@@ -8,6 +8,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "common/base/ids.h"
 #include "common/base/time.h"
+#include "common/io/memory_budget.h"
 #include "common/kafka/errors.h"
 
 namespace broker {
@@ -69,6 +70,9 @@ class FetchSession {
     void forget(const FetchTarget&);
     /// Whether the answer must name the partition; notes what the client is told.
     bool must_tell(const FetchTarget&, const FetchFound&);
+    /// Counts the memory of so many partitions against the budget. Returns false if that is more
+    /// than before, and the budget is full.
+    bool reserve(size_t partitions, io::MemoryBudget&);
     void advance_epoch() { next_epoch_ = next_epoch_ == INT32_MAX ? 1 : next_epoch_ + 1; }
 
   private:
@@ -77,9 +81,11 @@ class FetchSession {
     int32_t next_epoch_ = 1;
     Wants wants_;
     absl::flat_hash_map<FetchTarget, Wants::iterator> places_;
+    size_t reserved_partitions_ = 0;
+    io::MemoryHold memory_;
 };
 
-/// The sessions of one shard. Pure: time and randomness come in. A client that comes back on a
+/// The sessions of one shard. Time and randomness come in. A client that comes back on a
 /// connection of another shard is told 70 and begins a new session.
 class FetchSessions {
   public:
@@ -100,6 +106,8 @@ class FetchSessions {
         bool create = false;                              // a full fetch that asks for a session
     };
     Opened open(const Head&, base::InstantMs now);
+    /// Ends the sessions that may give way.
+    void evict_idle(base::InstantMs now);
     /// A new session under an id drawn from `random`; nothing if all slots are in use.
     std::shared_ptr<FetchSession> create(bool by_id, uint64_t random, base::InstantMs now);
     /// Ends a session that has nothing left to fetch.
@@ -111,8 +119,6 @@ class FetchSessions {
         std::shared_ptr<FetchSession> session;
         base::InstantMs used = 0;
     };
-
-    bool make_room(base::InstantMs now);
 
     const size_t slots_;
     absl::flat_hash_map<int32_t, Entry> sessions_;

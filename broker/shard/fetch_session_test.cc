@@ -39,6 +39,19 @@ TEST(FetchSessions, EpochsAdvanceByOneAndAWrongOneIsRefused) {
     EXPECT_EQ(sessions.open({.id = 5, .epoch = 2}, 0).session, session);
 }
 
+TEST(FetchSessions, AFullBudgetStopsGrowthUntilASessionEnds) {
+    io::MemoryBudget budget(1 << 20);
+    FetchSessions sessions(10);
+    auto small = sessions.create(false, 5, FetchSessions::evictable_after_ms);
+    ASSERT_TRUE(small->reserve(10, budget));
+    ASSERT_TRUE(sessions.create(false, 6, 0)->reserve(10'000, budget));
+    EXPECT_TRUE(small->reserve(10, budget));
+    EXPECT_FALSE(small->reserve(11, budget));
+    sessions.evict_idle(FetchSessions::evictable_after_ms);
+    EXPECT_EQ(sessions.size(), 1u);
+    EXPECT_TRUE(small->reserve(11, budget));
+}
+
 TEST(FetchSessions, IdsAndNamesAreNotMixed) {
     FetchSessions sessions(10);
     const auto session = sessions.create(true, 5, 0);

@@ -5,9 +5,9 @@
 
 namespace broker {
 
-/// Memory budgets for large requests and responses. They are separate to avoid deadlock: a request
-/// that holds memory here may wait for memory on the broker that handles it, whose response in turn
-/// waits for memory here. Small messages are bounded by each connection's in-flight limit.
+/// The shares of the memory that clients can make a broker use. They are separate to avoid
+/// deadlock: a request that holds memory here may wait for memory on the broker that handles it,
+/// whose response in turn waits for memory here.
 struct Memory {
     /// `request_bytes`: queued.max.request.bytes.
     explicit Memory(size_t request_bytes)
@@ -15,7 +15,10 @@ struct Memory {
           forwarded(request_bytes / 2),
           responses(request_bytes / 2),
           received(request_bytes / 2),
-          read_ahead(request_bytes / 8) {}
+          read_ahead(request_bytes / 8),
+          pipelines(request_bytes / 2),
+          fetches(request_bytes / 2),
+          fetch_sessions(request_bytes / 2) {}
 
     io::MemoryBudget requests;   // requests from clients
     io::MemoryBudget forwarded;  // requests that other brokers forward to this one
@@ -24,6 +27,13 @@ struct Memory {
     io::MemoryBudget received;
     /// Messages that a shard has read from a produce stream before the stream can take them.
     io::MemoryBudget read_ahead;
+    /// Small produces in progress, and responses that can't wait for `responses`. While it is full,
+    /// each connection has one request in progress, as in Kafka.
+    io::MemoryBudget pipelines;
+    /// Fetches of many partitions, while they read or watch them.
+    io::MemoryBudget fetches;
+    /// While it is full, further consumers fetch without a session.
+    io::MemoryBudget fetch_sessions;
 
     uint64_t reserved_in_total() const {
         return requests.reserved_in_total() + forwarded.reserved_in_total() +

@@ -17,7 +17,7 @@ namespace broker {
 
 namespace {
 
-constexpr size_t kUploadMemoryBytes = size_t{160} << 20;
+constexpr size_t kMaxUploadMemoryBytes = size_t{160} << 20;
 constexpr uint64_t kMinShardCacheBytes = uint64_t{32} << 20;
 constexpr std::chrono::milliseconds kBucketCheckInterval{10'000};
 constexpr base::Backoff kBucketCheckBackoff{500, kBucketCheckInterval.count()};
@@ -90,7 +90,7 @@ class Tiers::OfShard final : public tiering::Committer {
 
 Tiers::Tiers(BucketSetup setup, const Settings& settings, io::Shards& shards,
              std::vector<std::unique_ptr<Local>>& locals, ControllerLink& controller)
-    : upload_memory_(kUploadMemoryBytes),
+    : upload_memory_(std::min(kMaxUploadMemoryBytes, settings.request_memory_bytes)),
       setup_(std::move(setup)),
       self_(settings.id),
       first_(*locals.front()),

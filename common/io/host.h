@@ -17,6 +17,9 @@ std::optional<uint16_t> port_of(const std::string& host_port);
 /// --cpus), which may be a part of one. `root`: where proc/ and sys/ are.
 std::optional<double> cpu_limit(const std::string& root = "/");
 
+/// The bytes of memory that they allow it (a pod's memory limit, docker --memory, MemoryMax=).
+std::optional<uint64_t> memory_limit(const std::string& root = "/");
+
 /// How many threads of this process can run at once: one for each processor that it may use, or
 /// fewer under a limit; at least one.
 unsigned usable_cores();

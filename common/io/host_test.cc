@@ -21,6 +21,7 @@ class CpuLimit : public testing::Test {
         std::ofstream(root_ / path) << text << "\n";
     }
     std::optional<double> limit() const { return cpu_limit(root_); }
+    std::optional<uint64_t> memory() const { return memory_limit(root_); }
 
   private:
     const fs::path root_ = fs::path(testing::TempDir()) /
@@ -65,6 +66,24 @@ TEST_F(CpuLimit, OfAContainerWithVersion1) {
     EXPECT_EQ(limit(), std::nullopt);
     write("sys/fs/cgroup/cpu/cpu.cfs_quota_us", "400000");
     EXPECT_EQ(limit(), 4);
+}
+
+using MemoryLimit = CpuLimit;
+
+TEST_F(MemoryLimit, IsTheLowestOfVersion2) {
+    write("proc/self/cgroup", "0::/pod/container");
+    write("sys/fs/cgroup/pod/container/memory.max", "max");
+    EXPECT_EQ(memory(), std::nullopt);
+    write("sys/fs/cgroup/pod/memory.max", "536870912");
+    EXPECT_EQ(memory(), 512u << 20);
+}
+
+TEST_F(MemoryLimit, OfVersion1IsNoneIfItIsHuge) {
+    write("proc/self/cgroup", "5:memory:/docker/c1");
+    write("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712");
+    EXPECT_EQ(memory(), std::nullopt);
+    write("sys/fs/cgroup/memory/memory.limit_in_bytes", "1073741824");
+    EXPECT_EQ(memory(), 1u << 30);
 }
 
 TEST(HostPort, HasAnIpv6AddressInBrackets) {

@@ -13,6 +13,13 @@ MemoryHold MemoryBudget::reserve(size_t bytes) {
     return {*this, kib};
 }
 
+MemoryHold MemoryBudget::charge(size_t bytes) {
+    const uint32_t kib = MemoryRules::kib(bytes);
+    auto use = used_.load();
+    while (!used_.compare_exchange_weak(use, rules_.with(use, kib))) continue;
+    return {*this, kib};
+}
+
 std::unique_ptr<MemoryBudget::Wait> MemoryBudget::wait(size_t bytes, Shard& shard,
                                                        Granted granted) {
     auto waiter = std::make_shared<Waiter>(Waiter{shard, std::move(granted)});

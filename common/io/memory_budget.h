@@ -67,10 +67,13 @@ class MemoryBudget {
 
     /// Returns an empty hold if the bytes don't fit or others are waiting. Never blocks.
     MemoryHold reserve(size_t bytes);
+    /// Counts memory that is in use already, whether or not it fits.
+    MemoryHold charge(size_t bytes);
     /// Later calls `granted` on `shard`, unless the Wait is destroyed first. Call it on `shard`.
     [[nodiscard]] std::unique_ptr<Wait> wait(size_t bytes, Shard& shard, Granted granted);
 
     bool contended() const { return waiting_ > 0; }
+    bool is_full() const { return used() >= size(); }
     size_t size() const { return rules_.size(); }
     size_t used() const { return used_.load().all() << 10; }
     /// The sum of all reservations ever granted.

@@ -41,7 +41,7 @@ class Outgoing : public PieceWrite {
 
   private:
     base::Result<uint64_t> send_memory(int socket);
-    base::Result<uint64_t> send_file(int socket, const FileRange& range, uint64_t most);
+    base::Result<uint64_t> send_file(int socket, int file, const FileRange& range, uint64_t most);
     base::Result<uint64_t> send_buffered(int socket, const FileRange& range);
 
     base::Bytes buffer_;
@@ -56,8 +56,9 @@ base::Result<uint64_t> would_block_or(const char* what) {
 base::Result<uint64_t> Outgoing::send(int socket, uint64_t most) {
     const auto* range = std::get_if<FileRange>(&pieces_[next_]);
     if (!range) return send_memory(socket);
-    auto sent = range->file->descriptor() >= 0 ? send_file(socket, *range, most)
-                                               : send_buffered(socket, *range);
+    const auto file = buffered_.empty() ? range->file->descriptor() : BorrowedDescriptor();
+    auto sent = file.number >= 0 ? send_file(socket, file.number, *range, most)
+                                 : send_buffered(socket, *range);
     if (sent.ok()) sent_ += *sent;
     skip_sent();
     return sent;
@@ -87,10 +88,11 @@ base::Result<uint64_t> Outgoing::send_memory(int socket) {
     return static_cast<uint64_t>(n);
 }
 
-base::Result<uint64_t> Outgoing::send_file(int socket, const FileRange& range, uint64_t most) {
+base::Result<uint64_t> Outgoing::send_file(int socket, int file, const FileRange& range,
+                                           uint64_t most) {
     auto offset = static_cast<off_t>(range.position + sent_);
     size_t count = std::min(range.size - sent_, most);
-    ssize_t n = ::sendfile(socket, range.file->descriptor(), &offset, count);
+    ssize_t n = ::sendfile(socket, file, &offset, count);
     if (n < 0) return would_block_or("send file");
     if (n == 0) return truncated_error(range);
     return static_cast<uint64_t>(n);

@@ -1,6 +1,10 @@
 #include "common/io/tls/stream.h"
 
+#include <linux/sock_diag.h>
+#include <sys/socket.h>
+
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -16,36 +20,55 @@ namespace {
 /// Limits on the bytes encrypted per step and sent per turn: a large write must not hog its shard.
 constexpr size_t kStepBytes = 64 << 10;
 constexpr size_t kTurnBytes = 256 << 10;
+/// One record. A connection whose peer does not read keeps no more than this.
+constexpr size_t kMinTurnBytes = 16 << 10;
 constexpr std::chrono::seconds kCheckRevocationEvery{2};
+
+/// About how many bytes the socket takes without blocking. Its buffer also counts its overhead.
+size_t room_of(int socket) {
+    std::array<uint32_t, SK_MEMINFO_VARS> info{};
+    socklen_t size = sizeof info;
+    if (::getsockopt(socket, SOL_SOCKET, SO_MEMINFO, info.data(), &size) != 0) return kStepBytes;
+    const uint32_t capacity = info[SK_MEMINFO_SNDBUF];
+    return (capacity - std::min(capacity, info[SK_MEMINFO_WMEM_QUEUED])) / 4 * 3;
+}
 
 /// Encrypts the pieces of one write, a step at a time.
 class PlaintextWrite : public PieceWrite {
   public:
     using PieceWrite::PieceWrite;
 
-    base::Status step(Session& session) {
+    bool has_more_than(uint64_t bytes) const {
+        uint64_t sum = 0;
+        for (size_t i = next_; i < pieces_.size(); ++i)
+            if (sum += size_of(pieces_[i]); sum - sent_ > bytes) return true;
+        return false;
+    }
+    /// Encrypts up to `max_bytes`, and returns how many.
+    base::Result<size_t> step(Session& session, size_t max_bytes) {
+        const auto size = static_cast<size_t>(
+            std::min<uint64_t>({size_of(pieces_[next_]) - sent_, max_bytes, kStepBytes}));
         const auto* range = std::get_if<FileRange>(&pieces_[next_]);
         ASSIGN_OR_RETURN(const base::View part,
-                         range != nullptr ? next_from_file(*range) : next_from_memory());
+                         range != nullptr ? next_from_file(*range, size) : next_from_memory(size));
         RETURN_IF_ERROR(session.write(part));
         sent_ += part.size();
         skip_sent();
-        return base::ok();
+        return part.size();
     }
 
   private:
-    base::Result<base::View> next_from_memory() const {
-        const base::View rest = std::get<base::Slice>(pieces_[next_]).bytes().subspan(sent_);
-        return rest.first(std::min(rest.size(), kStepBytes));
+    base::Result<base::View> next_from_memory(size_t size) const {
+        return std::get<base::Slice>(pieces_[next_]).bytes().subspan(sent_, size);
     }
-    base::Result<base::View> next_from_file(const FileRange& range) {
-        buffer_.resize(std::min<uint64_t>(range.size - sent_, kStepBytes));
-        ASSIGN_OR_RETURN(const size_t read, range.file->read_at(range.position + sent_, buffer_));
+    /// The bytes are valid until the thread's next call.
+    base::Result<base::View> next_from_file(const FileRange& range, size_t size) const {
+        thread_local base::Bytes buffer(kStepBytes);
+        ASSIGN_OR_RETURN(const size_t read, range.file->read_at(range.position + sent_,
+                                                                std::span(buffer).first(size)));
         if (read == 0) return truncated_error(range);
-        return base::View(buffer_).first(read);
+        return base::View(buffer).first(read);
     }
-
-    base::Bytes buffer_;
 };
 
 /// The state that outstanding operations keep alive after the stream is destroyed.
@@ -118,8 +141,14 @@ class Link : public std::enable_shared_from_this<Link> {
     /// nullopt if it continues after the send.
     std::optional<base::Status> encrypt() {
         if (!below_->is_open()) return base::unavailable("closed");
-        while (!writer_->finished() && session_->output_bytes() < kTurnBytes)
-            if (auto step = writer_->step(*session_); !step.ok()) return step;
+        size_t left = kMinTurnBytes;
+        if (writer_->has_more_than(left))
+            left = std::clamp(room_of(below_->descriptor()), kMinTurnBytes, kTurnBytes);
+        while (!writer_->finished() && left > 0) {
+            const auto bytes = writer_->step(*session_, left);
+            if (!bytes.ok()) return bytes.status();
+            left -= *bytes;
+        }
         flush();
         if (!sending_) return base::ok();
         return std::nullopt;
