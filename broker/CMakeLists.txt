@@ -23,7 +23,7 @@ moldau_library(broker
         network/connections.cc network/dispatch.cc network/kafka_client.cc network/new_topics.cc network/route.cc
         peers/byte_flow.cc peers/dialler.cc peers/forwarder.cc peers/share_state_calls.cc peers/transaction_calls.cc
         peers/transaction_stream.cc
-        replicas/assignments.cc replicas/awaited_elections.cc replicas/isr_changes.cc replicas/metadata_follower.cc
+        replicas/assigner.cc replicas/assignments.cc replicas/awaited_elections.cc replicas/isr_changes.cc replicas/metadata_follower.cc
         replicas/throttles.cc replicas/traffic_rates.cc
         requests/append.cc requests/auditing.cc requests/client_login.cc requests/cluster_view.cc requests/frames.cc
         requests/known_leaders.cc requests/leader_view.cc requests/leader_watch.cc requests/lost_leaders.cc
@@ -87,7 +87,7 @@ moldau_library(broker
         rpc/consumer_member.cc rpc/donors.cc rpc/member_broker.cc rpc/share_member.cc
         backup/backups.cc backup/home_cluster.cc backup/node_restore.cc backup/restore_plan.cc handlers/backups.cc
         network/broker_connections.cc
-        settings.cc metrics/of_bucket.cc tiering/bucket_setup.cc tiering/tiers.cc
+        memory_limit.cc settings.cc metrics/of_bucket.cc tiering/bucket_setup.cc tiering/tiers.cc
     APART ${console_files} network/request_limits.cc
     UNITS handlers network+requests+shard rpc
     COLD_UNITS backup+link+registry+tiering console+metrics+monitor handlers+network+rpc
@@ -102,7 +102,7 @@ target_compile_definitions(moldau_broker PUBLIC MOLDAU_VERSION="${PROJECT_VERSIO
 
 moldau_test(broker_test
     SOURCES
-        backup/compaction_pauses_test.cc settings_test.cc
+        backup/compaction_pauses_test.cc memory_limit_test.cc settings_test.cc
         access/jwks_endpoint_test.cc access/keys_test.cc access/passwords_test.cc access/refresh_schedule_test.cc
         handlers/fetch_test.cc handlers/share_fetch_test.cc
         handlers/delegation_tokens_test.cc handlers/quotas_test.cc handlers/rights_test.cc

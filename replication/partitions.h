@@ -187,7 +187,8 @@ class Partitions {
     void limit_set_aside(const set_aside::Options&);
     set_aside::Stats set_aside_stats() const;
     uint64_t set_aside_free_bytes(size_t log_dir) const;
-    /// Brings what only a journal has on disk into the segments. From any thread.
+    /// Brings what only a journal has on disk into the segments, and wipes removed records from the
+    /// journal. From any thread.
     void write_back_soon();
     /// Closes all logs cleanly; blocks. Not from a shard.
     base::Status close();
@@ -322,6 +323,7 @@ class Partitions {
     void schedule_retention(size_t shard, std::chrono::milliseconds after,
                             std::chrono::milliseconds interval);
     void schedule_tick(size_t shard);
+    void tick_from(size_t shard, std::optional<base::TopicPartition> first);
     void sync_store_if_full();
     void resume_clock();
     void watch_clock(base::TimestampMs trusted);

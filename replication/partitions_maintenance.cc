@@ -3,6 +3,7 @@
 
 #include "absl/strings/numbers.h"
 #include "common/io/trusted_clock.h"
+#include "common/io/turns.h"
 #include "replication/partitions.h"
 #include "replication/scrub.h"
 #include "replication/set_aside/archive.h"
@@ -16,6 +17,10 @@ namespace {
 
 /// A replica that is waiting for the controller or a leader retries after a second.
 constexpr milliseconds tick_interval{300};
+/// The ticks of very many partitions take several turns, and at most a third of a shard's time. So
+/// their retries slow down on a shard that is too busy to see the responses.
+constexpr milliseconds tick_pause{20};
+constexpr size_t ticks_per_check = 256;
 /// As in Kafka, this keeps retention out of the way of startup.
 constexpr milliseconds first_retention{30'000};
 /// Keeps timers from overflowing.
@@ -107,10 +112,25 @@ void Partitions::schedule_retention(size_t shard, milliseconds after, millisecon
 
 void Partitions::schedule_tick(size_t shard) {
     locals_[shard]->tick = shards_.at(shard).after(tick_interval, [this, shard] {
-        locals_[shard]->each([](Partition& p) { p.tick(); });
         background_.tick(shards_.at(shard));
-        schedule_tick(shard);
+        tick_from(shard, std::nullopt);
     });
+}
+
+/// If `first` was closed meanwhile, the rest waits for the next round.
+void Partitions::tick_from(size_t shard, std::optional<base::TopicPartition> first) {
+    Local& local = *locals_[shard];
+    size_t count = 0;
+    for (auto it = first ? local.entries.find(*first) : local.entries.begin();
+         it != local.entries.end(); ++it) {
+        if (++count % ticks_per_check == 0 && io::is_turn_used_up()) {
+            local.tick = shards_.at(shard).after(
+                tick_pause, [this, shard, next = it->first] { tick_from(shard, next); });
+            return;
+        }
+        if (it->second.partition) it->second.partition->tick();
+    }
+    schedule_tick(shard);
 }
 
 /// Makes the high watermarks of a full log directory survive a power loss: see Partition::tick.

@@ -65,7 +65,7 @@ ROOMS = {
         ("sim",),
     ],
     "broker": [
-        ("settings",),
+        ("memory_limit", "settings"),
         ("access",),
         ("membership", "shard"),
         ("audit", "backup_service", "replicas", "schema_registry", "services"),

@@ -149,6 +149,15 @@ Section of_controllers() {
              {},
              "Log end offset of this node's metadata log.",
              [](const Scrape& s, Samples& to) { tell_quorum(s, to, &QuorumFigures::log_end); }},
+            {"moldau_controller_longest_turn_cpu_seconds",
+             Kind::gauge,
+             "seconds",
+             {},
+             "CPU time of the longest task on the thread that runs this node's part in the quorum, "
+             "in the last one to two minutes. Heartbeats and elections wait for it.",
+             [](const Scrape& s, Samples& to) {
+                 tell_quorum(s, to, &QuorumFigures::longest_turn_cpu_seconds);
+             }},
         }};
 }
 

@@ -185,6 +185,11 @@ metrics::Observed Monitor::Core::observed(const Metrics::Answers& answers) {
         add("requests", services_->memory.requests);
         add("forwarded", services_->memory.forwarded);
         add("responses", services_->memory.responses);
+        add("received", services_->memory.received);
+        add("read_ahead", services_->memory.read_ahead);
+        add("pipelines", services_->memory.pipelines);
+        add("fetches", services_->memory.fetches);
+        add("fetch_sessions", services_->memory.fetch_sessions);
         out.failed_dirs = failed_dirs(services_->partitions);
         out.cleaning = services_->partitions.cleaning();
         out.background_bytes_per_s = services_->partitions.background().bytes_per_s();

@@ -43,6 +43,17 @@ replica::Copy assigned_copy(const metadata::Image& image, const metadata::Topic&
             .torn = torn_transactions(partition)};
 }
 
+/// The id of the partition's first replica in the broker's rack; see replica::Broker.
+int32_t rack_number(const metadata::Image& image, const metadata::Partition& p,
+                    const metadata::Broker& broker) {
+    if (!broker.rack) return -1;
+    const auto first = std::ranges::find_if(p.replicas, [&](base::BrokerId id) {
+        const auto* other = image.broker(id);
+        return other != nullptr && other->rack == broker.rack;
+    });
+    return first == p.replicas.end() ? -1 : first->value;
+}
+
 }  // namespace
 
 bool has_replica(const metadata::Partition& p, base::BrokerId broker) {
@@ -73,14 +84,16 @@ replica::Assignment assignment(const metadata::Image& image, const config::Confi
     for (const auto& report : p.log_reports) out.row.reported.push_back(report.broker);
     out.copy = assigned_copy(image, topic, p.index);
     out.undelete_epoch = p.undelete_epoch;
+    out.is_reassigning = p.is_reassigning();
     out.tier = metadata::tier_of(topic, p.index);
     out.tier_config = metadata::tier_config(configs, topic);
     out.log_reports = metadata::log_reports_served(image);
     out.min_isr = config::min_isr(configs, topic.name, p.max_min_isr());
     const auto know = [&](base::BrokerId id) {
         if (const auto* broker = image.broker(id))
-            out.brokers.insert(
-                {id, {broker->epoch, image.active(id), broker->in_controlled_shutdown}});
+            out.brokers.insert({id,
+                                {broker->epoch, image.active(id), broker->in_controlled_shutdown,
+                                 rack_number(image, p, *broker)}});
     };
     know(self);
     for (const auto id : p.replicas) know(id);

@@ -15,6 +15,8 @@ namespace {
 
 /// The leader proposes again what it hears nothing of, so there is no use in a longer wait.
 constexpr std::chrono::milliseconds kAlterPartitionTimeout{1000};
+/// The controller decides a request in one turn.
+constexpr size_t kMaxProposalsPerRequest = 2000;
 
 Request::PartitionData wanted(const base::TopicPartition& id, const replica::Proposal& proposal) {
     Request::PartitionData out;
@@ -58,8 +60,20 @@ void IsrChanges::propose(const base::TopicPartition& id, const replica::Proposal
     if (!std::exchange(asking_, true)) shard_.post([this] { ask(); });
 }
 
+/// Continues after the last batch, as the partitions in it may soon propose the same again.
+IsrChanges::Proposals IsrChanges::take_batch() {
+    if (waiting_.size() <= kMaxProposalsPerRequest) return std::exchange(waiting_, {});
+    Proposals batch;
+    for (auto next = waiting_.upper_bound(last_taken_); batch.size() < kMaxProposalsPerRequest;) {
+        if (next == waiting_.end()) next = waiting_.begin();
+        last_taken_ = next->first;
+        batch.insert(waiting_.extract(next++));
+    }
+    return batch;
+}
+
 void IsrChanges::ask() {
-    auto asked = std::exchange(waiting_, {});
+    auto asked = take_batch();
     asking_ = !asked.empty();
     if (!asking_) return;
     Request request;

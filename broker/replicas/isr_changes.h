@@ -27,6 +27,7 @@ class IsrChanges final : public replication::Proposals {
     using Proposals = std::map<base::TopicPartition, replica::Proposal>;  // the newest of each
     using Outcome = kafka::Outcome<controller::Service::Answered<kafka::AlterPartitionResponse>>;
 
+    Proposals take_batch();
     void ask();
     void answered(const Proposals& asked, const Outcome&);
 
@@ -35,6 +36,7 @@ class IsrChanges final : public replication::Proposals {
     replication::Partitions& partitions_;
     const base::BrokerId self_;
     Proposals waiting_;
+    base::TopicPartition last_taken_;
     bool asking_ = false;
     LogReporter reporter_{shard_, controller_, self_};
 };

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "broker/replicas/assigner.h"
 #include "broker/replicas/assignments.h"
 #include "broker/shard/local.h"
 #include "broker/shard/topic_rules.h"
 #include "common/config/view.h"
 #include "common/io/barrier.h"
 #include "common/io/shard.h"
+#include "common/io/turns.h"
 #include "common/metadata/config_notes.h"
 #include "common/metadata/internal_topics.h"
 #include "replication/partitions.h"
@@ -31,6 +33,29 @@ bool has_undeletion(const metadata::Delta& delta, const metadata::Image& image) 
         return old ? old->name != image.topic(entry.first)->name
                    : delta.base()->deleted_topic(entry.first) != nullptr;
     });
+}
+
+/// In their order, which does not depend on that of the hash table.
+std::vector<Assigner::Wanted> sorted_partitions(
+    const absl::flat_hash_set<base::TopicPartition>& open, bool are_changed) {
+    std::vector<Assigner::Wanted> out;
+    out.reserve(open.size());
+    for (const auto& id : open) out.push_back({id, are_changed});
+    std::ranges::sort(out, {}, &Assigner::Wanted::id);
+    return out;
+}
+
+/// Adds the other open partitions to the changed ones, which are sorted.
+std::vector<Assigner::Wanted> with_unchanged(
+    const std::vector<Assigner::Wanted>& changed,
+    const absl::flat_hash_set<base::TopicPartition>& open) {
+    auto out = sorted_partitions(open, false);
+    auto next = changed.begin();
+    for (Assigner::Wanted& one : out) {
+        one.is_changed = next != changed.end() && next->id == one.id;
+        if (one.is_changed) ++next;
+    }
+    return out;
 }
 
 }  // namespace
@@ -156,33 +181,9 @@ bool MetadataFollower::knows_this_process(const metadata::Image& image) const {
 }
 
 void MetadataFollower::reassign_all() {
-    if (image_) reassign(*image_, {here_.begin(), here_.end()}, home_.now(), [] {});
-}
-
-/// Tells open partitions what the image says of them: with one post a shard, as they may be many.
-/// `done` runs once all have applied it, which may wait for handovers.
-void MetadataFollower::reassign(const metadata::Image& image,
-                                const std::set<base::TopicPartition>& ids,
-                                base::InstantMs handover_deadline, base::Function<void()> done) {
-    using Told = std::vector<std::pair<base::TopicPartition, replica::Assignment>>;
-    const config::ConfigView configs(image, settings_.id, settings_.static_configs);
-    std::map<io::Shard*, Told> by_shard;
-    size_t count = 0;
-    for (const auto& id : ids) {
-        const auto topic = image.topic(id.topic);
-        const auto* p = topic ? topic->partition(id.index) : nullptr;
-        if (p == nullptr) continue;
-        by_shard[&partitions_.home(id)].emplace_back(
-            id, assignment(image, configs, *topic, *p, settings_.id));
-        ++count;
-    }
-    const auto all = std::make_shared<io::Barrier>(home_, count, std::move(done));
-    for (auto& [shard, told] : by_shard)
-        shard->post([this, all, handover_deadline, told = std::move(told)] {
-            for (const auto& [id, to] : told)
-                partitions_.assign_after_handover(id, to, handover_deadline,
-                                                  [all] { all->arrive(); });
-        });
+    if (!image_) return;
+    std::make_shared<Assigner>(settings_, partitions_, image_, nullptr, home_.now())
+        ->start(sorted_partitions(here_, true), home_, [] {});
 }
 
 bool MetadataFollower::must_wait(const Change& change) const {
@@ -200,43 +201,54 @@ void MetadataFollower::open_partitions() {
     const Change& change = changes_.front();
     held_up_ = must_wait(change);
     if (held_up_) return;
-    const config::ConfigView configs(*change.image, settings_.id, settings_.static_configs);
-    struct ToOpen {
-        base::TopicPartition id;
-        replica::Assignment to;
-        replication::Partitions::Settings settings;
-    };
-    std::vector<ToOpen> open;
-    std::set<base::TopicPartition> changed;
-    const Concerns others(*change.image, *change.delta, settings_.id);
-    if (others.any())
-        for (const auto& id : here_)
-            if (const auto* p = change.image->partition(id); p && others.concerns(id, *p))
-                changed.insert(id);
+    std::vector<base::TopicPartition> to_open;
+    std::vector<Assigner::Wanted> to_assign;
     for (const auto& [id, topic_change] : change.delta->topics()) {
         const auto topic = change.image->topic(id);
         for (const auto index : topic_change.partitions) {
-            const metadata::Partition& p = *topic->partition(index);
-            const base::TopicPartition tp{id, index};
-            if (here(p) && here_.insert(tp).second)
-                open.push_back({tp, assignment(*change.image, configs, *topic, p, settings_.id),
-                                partition_settings(configs, *topic)});
-            else if (here_.contains(tp)) changed.insert(tp);
+            if (here_.contains({id, index})) to_assign.push_back({{id, index}});
+            else if (here(*topic->partition(index))) to_open.push_back({id, index});
         }
     }
-    const size_t steps = open.size() + locals_.size() + 1;
+    const auto assigner = std::make_shared<Assigner>(settings_, partitions_, change.image,
+                                                     change.delta, change.handover_deadline);
+    if (assigner->concerns_others()) to_assign = with_unchanged(to_assign, here_);
+    const size_t steps = to_open.size() + locals_.size() + 1;
     auto all = std::make_shared<io::Barrier>(home_, steps, [this] { show(); });
-    reassign(*change.image, changed, change.handover_deadline, [all] { all->arrive(); });
+    assigner->start(to_assign, home_, [all] { all->arrive(); });
     for (auto& local : locals_)
         local->shard.post([&to = *local, all, image = change.image] {
             to.update_newest(image);
             all->arrive();
         });
-    for (const auto& p : open)
-        partitions_.open(p.id, p.settings, p.to, [this, all, id = p.id](const base::Status& s) {
-            home_.post([this, id, s] { opened(id, s); });
-            all->arrive();
-        });
+    open_from(0, std::move(to_open), std::move(all));
+}
+
+/// A start opens all partitions of this broker, which may take many turns.
+void MetadataFollower::open_from(size_t first, std::vector<base::TopicPartition> ids,
+                                 std::shared_ptr<io::Barrier> all) {
+    if (first == ids.size()) return;
+    const metadata::ImagePtr image = changes_.front().image;
+    const config::ConfigView configs(*image, settings_.id, settings_.static_configs);
+    for (size_t i = first; i < ids.size();) {
+        if (i > first && io::is_turn_used_up())
+            return home_.post([this, i, ids = std::move(ids), all = std::move(all)]() mutable {
+                open_from(i, std::move(ids), std::move(all));
+            });
+        const auto topic = image->topic(ids[i].topic);
+        const auto settings = partition_settings(configs, *topic);
+        for (; i < ids.size() && ids[i].topic == topic->id; ++i) {
+            const base::TopicPartition id = ids[i];
+            here_.insert(id);
+            partitions_.open(
+                id, settings,
+                assignment(*image, configs, *topic, *topic->partition(id.index), settings_.id),
+                [this, all, id](const base::Status& s) {
+                    home_.post([this, id, s] { opened(id, s); });
+                    all->arrive();
+                });
+        }
+    }
 }
 
 void MetadataFollower::opened(const base::TopicPartition& id, const base::Status& status) {

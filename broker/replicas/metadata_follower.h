@@ -12,6 +12,7 @@
 #include "broker/settings.h"
 #include "common/base/function.h"
 #include "common/base/ids.h"
+#include "common/io/barrier.h"
 #include "common/io/shard.h"
 #include "common/metadata/delta.h"
 #include "common/metadata/image.h"
@@ -107,8 +108,7 @@ class MetadataFollower {
     bool here(const metadata::Partition&) const;
     /// Whether the image is of the time since this process was registered.
     bool knows_this_process(const metadata::Image&) const;
-    void reassign(const metadata::Image&, const std::set<base::TopicPartition>&,
-                  base::InstantMs handover_deadline, base::Function<void()> done);
+    void open_from(size_t first, std::vector<base::TopicPartition>, std::shared_ptr<io::Barrier>);
     void reassign_all();
     /// Whether a partition that comes back is still being deleted.
     bool must_wait(const Change&) const;

@@ -65,7 +65,8 @@ base::Status Delta::undelete_topic(const v1::UndeleteTopic& r) {
     auto topic = std::make_shared<Topic>(*deleted->topic);
     topic->name = r.name();
     next_.deleted_topics_.erase(id);
-    next_.partition_count_ += topic->partitions.size();
+    for (const auto& p : topic->partitions) next_.count(*p, 1);
+    next_.add_name(r.name());
     new_names_.emplace(r.name(), id);
     // If it was deleted within this delta, subscribers see it only change.
     removed_topics_.erase(id);

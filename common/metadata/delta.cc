@@ -261,6 +261,7 @@ base::Status Delta::add_topic(const v1::Topic& r) {
     static const auto no_configs = std::make_shared<const config::Configs>();
     edited_[id] = std::make_shared<Topic>(Topic{id, r.name(), {}, no_configs});
     new_names_.emplace(r.name(), id);
+    next_.add_name(r.name());
     topics_[id].created = true;
     return base::ok();
 }
@@ -279,7 +280,8 @@ base::Status Delta::remove_topic(const v1::RemoveTopic& r) {
 
 void Delta::unlist(const Topic& current) {
     const base::TopicId id = current.id;
-    next_.partition_count_ -= current.partitions.size();
+    for (const auto& p : current.partitions) next_.count(*p, -1);
+    next_.remove_name(current.name);
     if (new_names_.erase(current.name) == 0) {
         next_.topics_by_name_.erase(std::string(current.name));
         next_.topics_by_id_.erase(id);
@@ -313,10 +315,11 @@ base::Status Delta::set_partition(const v1::Partition& r) {
     if (r.has_logs()) set_logs(*p, r.logs());
     if (r.has_undelete_epoch()) p->undelete_epoch = r.undelete_epoch();
     Topic& editing = edit(*topic);
+    next_.count(*p, 1);
     if (index == editing.partitions.size()) {
         editing.partitions.push_back(std::move(p));
-        ++next_.partition_count_;
     } else {
+        next_.count(*editing.partitions[index], -1);
         editing.partitions[index] = std::move(p);
     }
     topics_[id].partitions.insert(r.index());
@@ -344,6 +347,8 @@ base::Status Delta::change_partition(const v1::PartitionChange& r) {
     if (r.has_move()) p->move = static_cast<MoveReason>(r.move());
     if (r.has_logs()) set_logs(*p, r.logs());
     ++p->partition_epoch;
+    next_.count(*old, -1);
+    next_.count(*p, 1);
     edit(*topic).partitions[static_cast<size_t>(r.index())] = std::move(p);
     topics_[id].partitions.insert(r.index());
     return base::ok();

@@ -63,6 +63,41 @@ std::shared_ptr<const Topic> Image::topic(const base::TopicId& id) const {
     return found ? *found : nullptr;
 }
 
+std::string collision_key(std::string_view topic) {
+    std::string key(topic);
+    std::ranges::replace(key, '.', '_');
+    return key;
+}
+
+std::shared_ptr<const Topic> Image::colliding_topic(std::string_view name) const {
+    const std::pair first(collision_key(name), std::string());
+    const auto found = colliding_names_.lower_bound(first);
+    if (found == colliding_names_.end() || found->key.first != first.first) return nullptr;
+    return topic(found->key.second);
+}
+
+void Image::add_name(const std::string& name) {
+    auto key = collision_key(name);
+    if (key.find('_') != std::string::npos) colliding_names_.put({std::move(key), name}, true);
+}
+
+void Image::remove_name(const std::string& name) {
+    colliding_names_.erase(std::pair(collision_key(name), name));
+}
+
+ReplicaCounts Image::replica_counts(base::BrokerId id) const {
+    const auto found = replica_counts_.find(id);
+    return found == replica_counts_.end() ? ReplicaCounts() : found->second;
+}
+
+void Image::count(const Partition& p, int step) {
+    const auto change = static_cast<size_t>(step);
+    partition_count_ += change;
+    for (const auto id : p.replicas) replica_counts_[id].replicas += change;
+    if (!p.replicas.empty()) replica_counts_[p.replicas.front()].preferred += change;
+    if (p.leader != kNoBroker) replica_counts_[p.leader].leaders += change;
+}
+
 std::shared_ptr<const Link> Image::link(std::string_view name) const {
     const auto* found = links_.find(name);
     return found ? *found : nullptr;

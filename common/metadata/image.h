@@ -163,6 +163,15 @@ struct Topic {
     }
 };
 
+/// The partitions of one broker, not counting those of deleted topics.
+struct ReplicaCounts {
+    size_t replicas = 0;
+    size_t preferred = 0;  // it is their first replica
+    size_t leaders = 0;
+
+    bool operator==(const ReplicaCounts&) const = default;
+};
+
 /// The whole state of the cluster after some entry of the metadata log. Immutable and shared by
 /// pointer: a reader keeps the one it took for as long as it likes. The next one comes from
 /// `Delta{image}` and shares all that did not change. Readable from any thread.
@@ -192,6 +201,8 @@ class Image final : public config::DynamicConfigs {
     /// Null if there is none.
     std::shared_ptr<const Topic> topic(std::string_view name) const;
     std::shared_ptr<const Topic> topic(const base::TopicId&) const;
+    /// A topic whose name differs from this one at most in '.' against '_'; null if there is none.
+    std::shared_ptr<const Topic> colliding_topic(std::string_view name) const;
     const Partition* partition(const base::TopicPartition&) const;
     /// The topic of the brokers' schema registry, whatever its name; null if there is none.
     std::shared_ptr<const Topic> registry_topic() const { return topic(registry_topic_id_); }
@@ -258,17 +269,25 @@ class Image final : public config::DynamicConfigs {
     const std::map<std::string, int16_t>& features() const { return features_; }
 
     size_t partition_count() const { return partition_count_; }
+    ReplicaCounts replica_counts(base::BrokerId) const;
 
     Image();
 
   private:
     friend class Delta;
 
+    void add_name(const std::string&);
+    void remove_name(const std::string&);
+    /// Adds the partition to the counts with a `step` of 1, and removes it with -1.
+    void count(const Partition&, int step);
+
     LogPosition position_;
     std::string cluster_id_;
     PersistentMap<base::BrokerId, std::shared_ptr<const Broker>> brokers_;
     PersistentMap<std::string, std::shared_ptr<const Topic>> topics_by_name_;
     PersistentMap<base::TopicId, std::shared_ptr<const Topic>> topics_by_id_;
+    /// The names with a '.' or '_', each after its collision_key(). The values mean nothing.
+    PersistentMap<std::pair<std::string, std::string>, bool> colliding_names_;
     PersistentMap<base::TopicId, std::shared_ptr<const DeletedTopic>> deleted_topics_;
     PersistentMap<base::TopicId, bool> tier_removals_;
     PersistentMap<base::BrokerId, std::shared_ptr<const config::Configs>> broker_configs_;
@@ -285,11 +304,15 @@ class Image final : public config::DynamicConfigs {
     int64_t next_producer_id_ = 0;
     std::map<std::string, int16_t> features_;
     size_t partition_count_ = 0;
+    std::map<base::BrokerId, ReplicaCounts> replica_counts_;
     bool had_users_ = false;
     bool balances_by_default_ = false;
     bool keeps_deleted_topics_ = false;
 };
 
 using ImagePtr = std::shared_ptr<const Image>;
+
+/// The same for all names that Kafka's metric names can't tell apart: each '.' becomes a '_'.
+std::string collision_key(std::string_view topic);
 
 }  // namespace metadata

@@ -194,6 +194,13 @@ kafka::Outcome<Decision<std::monostate>> fence_broker(const State& state, Broker
     return Decision<std::monostate>{fencing(state, *state.image.broker(id)), {}};
 }
 
+Records prepare_fencing(const State& state, BrokerId id, size_t step) {
+    if (state.image.replica_counts(id).replicas <= step) return {};
+    Records records =
+        shift(state, {.broker = id, .kind = Shift::leaves, .keeps_leaders = true}, step);
+    return records.size() < step ? Records() : std::move(records);
+}
+
 kafka::Outcome<Decision<std::monostate>> unregister_broker(const State& state, BrokerId id) {
     const Broker* broker = state.image.broker(id);
     if (!broker)

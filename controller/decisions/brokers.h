@@ -32,6 +32,14 @@ kafka::Outcome<Decision<int64_t>> register_broker(const State&, Registration, in
 /// A broker does not serve any more: it leaves all ISRs, and others lead where they may. 77, 102.
 kafka::Outcome<Decision<std::monostate>> fence_broker(const State&, base::BrokerId, int64_t epoch);
 
+/// Partitions that one step before a fencing changes.
+constexpr size_t kPartitionsPerFencingStep = 2000;
+
+/// A part of what fencing a broker with many partitions changes, its leaderships first. Empty once
+/// the rest is small enough for fence_broker(). The broker stays in service, and no partition loses
+/// its leader, so that nothing is left to finish if no fencing follows.
+Records prepare_fencing(const State&, base::BrokerId, size_t step = kPartitionsPerFencingStep);
+
 /// A broker is gone for good: as fenced, and no more known. 102.
 kafka::Outcome<Decision<std::monostate>> unregister_broker(const State&, base::BrokerId);
 

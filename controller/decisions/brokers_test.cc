@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <ctime>
 
+#include "common/metadata/deleted_topic.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/elections.h"
 #include "controller/decisions/testing.h"
@@ -77,6 +78,39 @@ TEST_F(Brokers, ARestartGivesUpLeadershipUntilTheBrokerServesAgain) {
     auto again = beat(cluster.state(), k0, epoch);
     ASSERT_TRUE(again.ok());
     EXPECT_TRUE(again->records.empty());
+}
+
+TEST_F(Brokers, AFencingInStepsEndsWhereOneAtOnceDoes) {
+    const int64_t epoch = cluster.image()->broker(k0)->epoch;
+    const auto at_once =
+        replayed(cluster.state(), fence_broker(cluster.state(), k0, epoch)->records);
+    int steps = 0;
+    for (Records step; !(step = prepare_fencing(cluster.state(), k0, 1)).empty(); ++steps) {
+        ASSERT_EQ(step.size(), 1u);
+        cluster.replay(step);
+        EXPECT_EQ(partition(1).leader, k1) << "leaderships come first";
+        EXPECT_EQ(partition(0).leader, k0) << "its only replica leads until it is fenced";
+    }
+    EXPECT_EQ(steps, 2);
+    cluster.commit(*fence_broker(cluster.state(), k0, epoch));
+    for (int32_t i = 0; i < 3; ++i) EXPECT_EQ(partition(i), *at_once->partition({kTopic, i}));
+}
+
+TEST_F(Brokers, TheImageCountsTheReplicasOfEachBroker) {
+    const auto counts = [this](BrokerId id) { return cluster.image()->replica_counts(id); };
+    EXPECT_EQ(counts(k0), (metadata::ReplicaCounts{.replicas = 3, .preferred = 2, .leaders = 2}));
+    cluster.commit(*fence_broker(cluster.state(), k0, cluster.image()->broker(k0)->epoch));
+    const metadata::ReplicaCounts survivor{.replicas = 2, .preferred = 1, .leaders = 2};
+    EXPECT_EQ(counts(k0).leaders, 0u);
+    EXPECT_EQ(counts(k1), survivor);
+    cluster.replay({metadata::deleted_topic_record({cluster.image()->topic("t"), 0})});
+    EXPECT_EQ(counts(k1), metadata::ReplicaCounts());
+    cluster.replay({metadata::undelete_topic_record(kTopic, "a.b")});
+    EXPECT_EQ(counts(k1), survivor);
+    EXPECT_EQ(cluster.image()->colliding_topic("a_b")->name, "a.b");
+    cluster.replay({metadata::remove_topic_record(kTopic)});
+    EXPECT_EQ(cluster.image()->colliding_topic("a_b"), nullptr);
+    EXPECT_EQ(cluster.image()->partition_count(), 0u);
 }
 
 TEST_F(Brokers, OneProcessForEachId) {

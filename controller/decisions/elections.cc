@@ -263,6 +263,7 @@ Records shift(const State& state, const Shift& shift, size_t most) {
                 }
                 if (rules.unclean_elections(*topic)) change.election = Election::unclean;
                 auto next = decide(*p, std::move(change), *topic, rules, alive);
+                if (shift.keeps_leaders && next.leader == kNoBroker) continue;
                 append_change(out, topic->id, *p, next);
             }
         }
@@ -276,18 +277,14 @@ bool has_replicas(const metadata::Image& image, BrokerId broker) {
         return std::ranges::any_of(topic.partitions,
                                    [&](const auto& p) { return contains(p->replicas, broker); });
     };
-    for (const auto& [name, topic] : image.topics())
-        if (is_on_broker(*topic)) return true;
+    if (image.replica_counts(broker).replicas > 0) return true;
     for (const auto& [id, deleted] : image.deleted_topics())
         if (is_on_broker(*deleted->topic)) return true;
     return false;
 }
 
 bool leads(const metadata::Image& image, BrokerId broker) {
-    for (const auto& [name, topic] : image.topics())
-        for (const auto& p : topic->partitions)
-            if (p->leader == broker) return true;
-    return false;
+    return image.replica_counts(broker).leaders > 0;
 }
 
 metadata::ImagePtr replayed(const State& state, const Records& records) {

@@ -102,6 +102,7 @@ struct Shift {
         leaves_unclean,  // and the ELRs, but of partitions that have no other replica
         leaves_blank     // and is no last known leader: its disk is another one
     } kind = joins;
+    bool keeps_leaders = false;  // partitions that would be left without a leader stay as they are
 };
 
 /// The changes of all partitions that follow from it, where the caller adds the broker's own

@@ -17,6 +17,7 @@
 #include "common/security/rights/usage.h"
 #include "controller/decisions/decision.h"
 #include "controller/decisions/requester.h"
+#include "controller/decisions/topics.h"
 
 namespace controller {
 
@@ -42,29 +43,6 @@ class MutationQuotas {
     std::map<std::pair<std::string, std::string>, Bucket> buckets_;  // by user and client id
 };
 
-// Overloads for the three requests that count against the quota.
-
-/// The number of partitions created or deleted for the topic in `row`.
-int64_t mutations(const State&, const kafka::CreateTopicsRequest&,
-                  const kafka::CreateTopicsResponse::CreatableTopicResult& row);
-int64_t mutations(const State&, const kafka::CreatePartitionsRequest&,
-                  const kafka::CreatePartitionsResponse::CreatePartitionsTopicResult& row);
-int64_t mutations(const State&, const kafka::DeleteTopicsRequest&,
-                  const kafka::DeleteTopicsResponse::DeletableTopicResult& row);
-
-/// Removes the row's topic from the request, and returns a `throttling_quota_exceeded` row for it.
-kafka::CreateTopicsResponse::CreatableTopicResult reject_topic(
-    kafka::CreateTopicsRequest&, const kafka::CreateTopicsResponse::CreatableTopicResult&);
-kafka::CreatePartitionsResponse::CreatePartitionsTopicResult reject_topic(
-    kafka::CreatePartitionsRequest&,
-    const kafka::CreatePartitionsResponse::CreatePartitionsTopicResult&);
-kafka::DeleteTopicsResponse::DeletableTopicResult reject_topic(
-    kafka::DeleteTopicsRequest&, const kafka::DeleteTopicsResponse::DeletableTopicResult&);
-
-inline auto& rows(kafka::CreateTopicsResponse& response) { return response.topics; }
-inline auto& rows(kafka::CreatePartitionsResponse& response) { return response.results; }
-inline auto& rows(kafka::DeleteTopicsResponse& response) { return response.responses; }
-
 /// The first version in which clients understand a quota rejection (KIP-599).
 constexpr kafka::Version min_rejectable_version(const kafka::CreateTopicsRequest&) { return 6; }
 constexpr kafka::Version min_rejectable_version(const kafka::CreatePartitionsRequest&) { return 3; }
@@ -75,31 +53,23 @@ concept CountedMutation = requires(const Request& request) {
     min_rejectable_version(request);
 };
 
-/// Calls `decide(request)` within a client's quota. If the request's version supports it, each
-/// topic over the quota is rejected, and the throttle time says when to retry. Older requests are
-/// executed in full and then throttled. Requests that only validate are free.
+/// Calls `decide(AdmitMutations)` within a client's quota. If the request's version supports it,
+/// each topic over the quota is rejected, and the throttle time says when to retry. Older requests
+/// are executed in full and then throttled. Requests that only validate are free.
 template <CountedMutation Request, class Decide>
-auto decide_within_quota(rights::Mutations& quota, const State& state, const Request& request,
-                         kafka::Version version, base::InstantMs now, Decide decide) {
-    auto decision = decide(request);
+auto decide_within_quota(rights::Mutations& quota, const Request& request, kafka::Version version,
+                         base::InstantMs now, Decide decide) {
     if constexpr (requires { request.validate_only; })
-        if (request.validate_only) return decision;
+        if (request.validate_only) return decide(AdmitMutations());
     const bool may_refuse = version >= min_rejectable_version(request);
-    Request granted = request;
-    std::remove_cvref_t<decltype(rows(decision.response))> refused;
     int64_t wait_ms = 0;
-    for (const auto& row : rows(decision.response)) {
-        if (row.error_code != kafka::ErrorCode::none) continue;
-        const auto partitions = mutations(state, request, row);
+    auto decision = decide([&](size_t count) {
+        const auto partitions = static_cast<int64_t>(count);
         const auto wait =
             may_refuse ? quota.try_spend(partitions, now) : quota.spend(partitions, now);
-        if (may_refuse && wait > 0) refused.push_back(reject_topic(granted, row));
         wait_ms = std::max(wait_ms, wait);
-    }
-    if (!refused.empty()) {
-        decision = decide(granted);
-        std::ranges::move(refused, std::back_inserter(rows(decision.response)));
-    }
+        return !may_refuse || wait == 0;
+    });
     decision.response.throttle_time_ms =
         static_cast<int32_t>(std::min<int64_t>(wait_ms, INT32_MAX));
     return decision;

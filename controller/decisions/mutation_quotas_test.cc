@@ -26,10 +26,9 @@ class MutationQuotaTest : public testing::Test {
     template <class Request, class Decide>
     auto submit(const Request& request, kafka::Version version, Decide decide) {
         auto* const quota = quotas.of(*cluster.image()->quotas(), client, now);
-        return cluster.commit(
-            quota == nullptr
-                ? decide(request)
-                : decide_within_quota(*quota, cluster.state(), request, version, now, decide));
+        return cluster.commit(quota == nullptr
+                                  ? decide(AdmitMutations())
+                                  : decide_within_quota(*quota, request, version, now, decide));
     }
     kafka::CreateTopicsResponse create(const std::vector<std::string>& names, int32_t partitions,
                                        kafka::Version version = 7, bool validate_only = false) {
@@ -38,9 +37,9 @@ class MutationQuotaTest : public testing::Test {
         for (const auto& name : names)
             request.topics.push_back(
                 {.name = name, .num_partitions = partitions, .replication_factor = 1});
-        return submit(request, version, [this](const auto& granted) {
-            return create_topics(cluster.state(), granted, cluster.next_ids(granted.topics.size()),
-                                 0);
+        return submit(request, version, [&](const AdmitMutations& admit) {
+            return create_topics(cluster.state(), request, cluster.next_ids(request.topics.size()),
+                                 0, admit);
         });
     }
     template <class Rows>
@@ -87,16 +86,16 @@ TEST_F(MutationQuotaTest, CountsGrowthAndDeletion) {
     const auto grow = [this](int32_t count) {
         kafka::CreatePartitionsRequest request;
         request.topics.push_back({.name = "a", .count = count, .assignments = std::nullopt});
-        return submit(request, 3, [this](const auto& granted) {
-            return create_partitions(cluster.state(), granted, 0);
+        return submit(request, 3, [&](const AdmitMutations& admit) {
+            return create_partitions(cluster.state(), request, 0, false, admit);
         });
     };
     EXPECT_THAT(errors(grow(9).results), ElementsAre(ErrorCode::none));  // 2 are left
     const auto remove = [this] {
         kafka::DeleteTopicsRequest request;
         request.topics.push_back({.name = "a", .topic_id = {}});
-        return submit(request, 6, [this](const auto& granted) {
-            return delete_topics(cluster.state(), granted);
+        return submit(request, 6, [&](const AdmitMutations& admit) {
+            return delete_topics(cluster.state(), request, 0, admit);
         });
     };
     EXPECT_THAT(errors(grow(12).results), ElementsAre(ErrorCode::none));  // 1 too many

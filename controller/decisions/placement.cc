@@ -58,17 +58,10 @@ Placement::Placement(const metadata::Image& image) {
     for (auto [id, rack] : interleaved(drained, numbers)) drained_.push_back({id, rack});
     for (auto [id, rack] : interleaved(others, numbers)) others_.push_back({id, rack});
 
-    std::map<BrokerId, Broker*> by_id;
-    for (auto& b : active_) by_id[b.id] = &b;
-    for (const auto& [name, topic] : image.topics()) {
-        for (const auto& p : topic->partitions) {
-            for (size_t i = 0; i < p->replicas.size(); ++i) {
-                auto it = by_id.find(p->replicas[i]);
-                if (it == by_id.end()) continue;
-                ++it->second->replicas;
-                if (i == 0) ++it->second->leaders;
-            }
-        }
+    for (auto& b : active_) {
+        const auto counts = image.replica_counts(b.id);
+        b.replicas = counts.replicas;
+        b.leaders = counts.preferred;
     }
 }
 

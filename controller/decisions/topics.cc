@@ -58,6 +58,10 @@ metadata::Partition new_partition(const State& state, size_t index, std::vector<
     return p;
 }
 
+Error quota_exceeded() {
+    return {ErrorCode::throttling_quota_exceeded, "The throttling quota has been exceeded."};
+}
+
 Error too_many() {
     return {ErrorCode::policy_violation, "one request may create at most " +
                                              std::to_string(kMostPartitionsInOneRequest) +
@@ -124,17 +128,36 @@ kafka::Outcome<config::Configs> configs_of(const CreatableTopic& topic) {
     return new_topic_configs(std::move(out));
 }
 
-void describe(const State& state, const config::Configs& own, TopicResult& result) {
-    result.configs.emplace();
-    for (auto& entry : state.configs().all_topic(own)) {
-        const auto e = config::described_for_topic(std::move(entry));
-        result.configs->push_back({.name = e.option->name,
-                                   .value = e.value,
-                                   .read_only = e.read_only,
-                                   .config_source = static_cast<int8_t>(e.source),
-                                   .is_sensitive = e.sensitive});
+/// All configs of new topics, as the response lists them. Most topics of a request have the same.
+class DescribedConfigs {
+  public:
+    using Configs = decltype(TopicResult::configs)::value_type;
+
+    const Configs& of(const State& state, const config::Configs& own) {
+        const auto [known, is_new] = known_.try_emplace(own);
+        if (!is_new) return known->second;
+        for (auto& entry : state.configs().all_topic(own)) {
+            const auto e = config::described_for_topic(std::move(entry));
+            known->second.push_back({.name = e.option->name,
+                                     .value = e.value,
+                                     .read_only = e.read_only,
+                                     .config_source = static_cast<int8_t>(e.source),
+                                     .is_sensitive = e.sensitive});
+        }
+        return known->second;
     }
+
+  private:
+    std::map<config::Configs, Configs> known_;
+};
+
+Error collision(const std::string& name, const std::string& other) {
+    return {ErrorCode::invalid_topic_exception,
+            "Topic '" + name + "' collides with existing topic: " + other};
 }
+
+/// The names that a request has created so far, by metadata::collision_key().
+using CreatedNames = std::map<std::string, std::string>;
 
 /// One topic of a request: its replicas and configs, or what is wrong with it.
 struct Planned {
@@ -142,9 +165,11 @@ struct Planned {
     config::Configs configs;
 };
 kafka::Outcome<Planned> plan(const State& state, const CreatableTopic& topic,
-                             const std::set<std::string>& others, size_t partitions_left,
+                             const CreatedNames& others, size_t partitions_left,
                              Placement& placement, uint64_t start) {
-    if (auto e = refused_topic_name(state, topic.name, others)) return *e;
+    if (auto e = refused_topic_name(state, topic.name)) return *e;
+    if (const auto other = others.find(metadata::collision_key(topic.name)); other != others.end())
+        return collision(topic.name, other->second);
     auto replicas = replicas_of(state, topic, partitions_left, placement, start);
     if (!replicas) return replicas.error();
     auto configs = configs_of(topic);
@@ -184,31 +209,23 @@ std::optional<Error> copy_deletion_error(const metadata::Topic& topic) {
 
 }  // namespace
 
-std::optional<Error> refused_topic_name(const State& state, const std::string& name,
-                                        const std::set<std::string>& others) {
+std::optional<Error> refused_topic_name(const State& state, const std::string& name) {
     if (auto why = refused_name(name)) return Error{ErrorCode::invalid_topic_exception, *why};
     if (state.image.topic(name))
         return Error{ErrorCode::topic_already_exists, "Topic '" + name + "' already exists."};
-    if (!may_collide(name)) return std::nullopt;
-    auto collides = [&](const std::string& other) -> std::optional<Error> {
-        if (!collide(name, other)) return std::nullopt;
-        return Error{ErrorCode::invalid_topic_exception,
-                     "Topic '" + name + "' collides with existing topic: " + other};
-    };
-    for (const auto& other : others)
-        if (auto e = collides(other)) return e;
-    for (const auto& [other, topic] : state.image.topics())
-        if (auto e = collides(other)) return e;
-    return std::nullopt;
+    const auto other = state.image.colliding_topic(name);
+    return other ? std::optional(collision(name, other->name)) : std::nullopt;
 }
 
 Decision<kafka::CreateTopicsResponse> create_topics(const State& state,
                                                     const kafka::CreateTopicsRequest& request,
                                                     std::span<const base::TopicId> ids,
-                                                    uint64_t start) {
+                                                    uint64_t start, const AdmitMutations& admit) {
     Decision<kafka::CreateTopicsResponse> d;
     const auto twice = doubled(request.topics);
-    std::set<std::string> answered, created;
+    std::set<std::string> answered;
+    CreatedNames created;
+    DescribedConfigs described;
     size_t partitions_left = kMostPartitionsInOneRequest;
     Placement placement(state.image);
     for (size_t i = 0; i < request.topics.size(); ++i) {
@@ -220,18 +237,19 @@ Decision<kafka::CreateTopicsResponse> create_topics(const State& state,
             continue;
         }
         auto planned = plan(state, topic, created, partitions_left, placement, start + i);
+        if (planned && admit && !admit(planned->replicas.size())) planned = quota_exceeded();
         if (!planned) {
             d.response.topics.push_back(failed(topic.name, planned.error()));
             continue;
         }
-        created.insert(topic.name);
+        created.emplace(metadata::collision_key(topic.name), topic.name);
         partitions_left -= planned->replicas.size();
         TopicResult result;
         result.name = topic.name;
         result.error_message.reset();
         result.num_partitions = static_cast<int32_t>(planned->replicas.size());
         result.replication_factor = static_cast<int16_t>(planned->replicas[0].size());
-        describe(state, planned->configs, result);
+        result.configs = described.of(state, planned->configs);
         if (!request.validate_only) {
             result.topic_id = ids[i];
             d.records.push_back(metadata::topic_record(topic.name, ids[i]));
@@ -249,7 +267,8 @@ Decision<kafka::CreateTopicsResponse> create_topics(const State& state,
 
 Decision<kafka::DeleteTopicsResponse> delete_topics(const State& state,
                                                     const kafka::DeleteTopicsRequest& request,
-                                                    base::TimestampMs now) {
+                                                    base::TimestampMs now,
+                                                    const AdmitMutations& admit) {
     using Wanted = kafka::DeleteTopicsRequest::DeleteTopicState;
     Decision<kafka::DeleteTopicsResponse> d;
     std::vector<Wanted> wanted = request.topics;
@@ -292,6 +311,11 @@ Decision<kafka::DeleteTopicsResponse> delete_topics(const State& state,
         }
         row.name = topic->name;
         row.topic_id = topic->id;
+        if (admit && !admit(topic->partitions.size())) {
+            row.error_code = quota_exceeded().code;
+            row.error_message = quota_exceeded().message;
+            continue;
+        }
         const bool kept = retention_ms > 0 && can_be_kept(*topic);
         d.records.push_back(kept ? metadata::deleted_topic_record({topic, now})
                                  : metadata::remove_topic_record(topic->id));
@@ -339,8 +363,8 @@ kafka::Outcome<Replicas> growth(const State& state, const GrownTopic& wanted,
 }  // namespace
 
 Decision<kafka::CreatePartitionsResponse> create_partitions(
-    const State& state, const kafka::CreatePartitionsRequest& request, uint64_t start,
-    bool by_link) {
+    const State& state, const kafka::CreatePartitionsRequest& request, uint64_t start, bool by_link,
+    const AdmitMutations& admit) {
     Decision<kafka::CreatePartitionsResponse> d;
     const auto twice = doubled(request.topics);
     std::set<std::string> answered;
@@ -356,6 +380,7 @@ Decision<kafka::CreatePartitionsResponse> create_partitions(
                      : topic && metadata::is_read_only_copy(*topic) && !by_link
                          ? Error{ErrorCode::policy_violation, metadata::read_only_message(*topic)}
                          : growth(state, wanted, topic.get(), partitions_left, placement, start);
+        if (grown && admit && !admit(grown->size())) grown = quota_exceeded();
         if (!grown) {
             row.error_code = grown.error().code;
             row.error_message = grown.error().message;

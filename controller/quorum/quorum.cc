@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/check.h"
+#include "common/io/turns.h"
 #include "controller/quorum/chunks.h"
 #include "proto/metadata.pb.h"
 #include "spdlog/spdlog.h"
@@ -13,7 +14,7 @@ namespace quorum {
 namespace {
 
 /// Of entries that are replayed at once: others get their turn on the shard in between.
-constexpr size_t kReplayBytes = 4 << 20;
+constexpr size_t kReplayBytes = 128 << 10;
 
 raft::Options with_identity(raft::Options options, const LogStore& log) {
     options.self = log.self();
@@ -210,9 +211,18 @@ void Quorum::install(metadata::ImagePtr image) {
 void Quorum::apply() {
     const auto entries = raft_->to_apply(image_->position().index, kReplayBytes);
     if (entries.empty()) return;
+    if (io::is_turn_used_up()) return apply_later();
     if (auto status = replay(entries); !status.ok()) return fail(std::move(status));
     compact_if_due();
     again_ = true;  // there may be more
+}
+
+void Quorum::apply_later() {
+    if (std::exchange(apply_posted_, true)) return;
+    home_.post([self = shared_from_this()] {
+        self->apply_posted_ = false;
+        self->turn();
+    });
 }
 
 base::Status Quorum::replay(const std::vector<raft::Entry>& entries) {

@@ -108,6 +108,7 @@ class Quorum : public std::enable_shared_from_this<Quorum> {
     void begin_write();
     void written(raft::Write, const base::Status&, metadata::ImagePtr installed);
     void apply();
+    void apply_later();
     base::Status replay(const std::vector<raft::Entry>&);
     void install(metadata::ImagePtr);
     void compact_if_due();
@@ -143,6 +144,7 @@ class Quorum : public std::enable_shared_from_this<Quorum> {
     Standing standing_;
     raft::Configuration configuration_;
     bool turning_ = false;
+    bool apply_posted_ = false;
     bool again_ = false;
     bool stopped_ = false;
     bool failed_ = false;

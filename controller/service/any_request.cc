@@ -26,8 +26,9 @@ auto decide_for(Service::Core& core, const Request& request, const Requester& cl
                 [[maybe_unused]] kafka::Version version) {
     if constexpr (CountedMutation<Request>)
         if (auto* quota = core.mutation_quota(client))
-            return decide_within_quota(*quota, core.state(), request, version, core.now(),
-                                       [&](const Request& one) { return decide(core, one); });
+            return decide_within_quota(
+                *quota, request, version, core.now(),
+                [&](const AdmitMutations& admit) { return decide(core, request, admit); });
     if constexpr (requires { decide(core, request, client); }) return decide(core, request, client);
     else return decide(core, request);
 }

@@ -186,6 +186,7 @@ void Service::Core::found() {
 
 void Service::Core::stop_deciding(const Error& why) {
     head_.reset();
+    fencings_.clear();
     balancing_.reset();
     link_progress_ = {};
     clocks_ = {};
@@ -310,17 +311,34 @@ void Service::Core::process_gone(base::BrokerId id) {
 
 void Service::Core::fence(const Sessions::Broker& broker, Failover::Reason reason,
                           base::InstantMs silent_ms) {
-    auto decision = fence_broker(state(), broker.id, broker.epoch);
-    if (!decision) return;
-    const auto leaderships = moving(broker.id, reason, silent_ms);
+    if (fencings_.contains(broker.id)) return;
+    fencings_[broker.id] = {
+        .broker = broker,
+        .leaderships = moving(broker.id, reason, silent_ms),
+        .cause = reason == Failover::Reason::process_gone
+                     ? "connection refused"
+                     : fmt::format("session expired, no heartbeat for {} ms", silent_ms),
+        .steps_left = head_->replica_counts(broker.id).replicas / kPartitionsPerFencingStep};
+    continue_fencing(broker.id);
+}
+
+void Service::Core::continue_fencing(base::BrokerId id) {
+    auto entry = fencings_.extract(id);
+    if (!entry || stale_epoch(state(), id, entry.mapped().broker.epoch)) return;
+    Fencing& fencing = entry.mapped();
+    Records step = fencing.steps_left-- > 0 ? prepare_fencing(state(), id) : Records();
+    if (step.empty())
+        return take(
+            fence_broker(state(), id, fencing.broker.epoch)->records,
+            [this, leaderships = fencing.leaderships](const Error& error, int64_t) {
+                if (leaderships && error.code == ErrorCode::none) moved(*leaderships);
+            },
+            std::move(fencing.cause));
+    auto cause = fmt::format("broker {} is being fenced: {}", id.value, fencing.cause);
+    fencings_.insert(std::move(entry));
+    home_.post([self = shared_from_this(), id] { self->continue_fencing(id); });
     take(
-        std::move(decision->records),
-        [this, leaderships](const Error& error, int64_t) {
-            if (leaderships && error.code == ErrorCode::none) moved(*leaderships);
-        },
-        reason == Failover::Reason::process_gone
-            ? "connection refused"
-            : fmt::format("session expired, no heartbeat for {} ms", silent_ms));
+        std::move(step), [](const Error&, int64_t) {}, std::move(cause));
 }
 
 std::optional<Service::Core::Moving> Service::Core::moving(base::BrokerId id,

@@ -134,6 +134,14 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     /// Members that joined, were promoted or went, by the newest committed configuration.
     void log_members();
     void fence(const Sessions::Broker&, Failover::Reason, base::InstantMs silent_ms);
+    struct Fencing {
+        Sessions::Broker broker;
+        std::optional<Moving> leaderships;
+        std::string cause;
+        size_t steps_left = 0;  // leaders may put a broker that is only frozen back into their ISRs
+    };
+    /// Takes one step, and leaves the next to a later turn.
+    void continue_fencing(base::BrokerId);
     /// Leadership to first replicas, as often as leader.imbalance.check.interval.seconds says.
     void rebalance_if_due();
     /// As often as delegation.token.expiry.check.interval.ms says.
@@ -164,6 +172,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     metadata::ImagePtr published_;
     metadata::ImagePtr head_;  // null: not active
     std::deque<Pending> pending_;
+    std::map<base::BrokerId, Fencing> fencings_;  // in progress
     kafka::Error failed_;
     bool stopped_ = false;
     std::vector<Subscription> subscriptions_;

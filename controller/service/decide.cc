@@ -97,15 +97,17 @@ void add_sentence(Service::Core& core, base::BrokerId broker,
 }  // namespace
 
 Decided<kafka::CreateTopicsResponse> decide(Service::Core& core,
-                                            const kafka::CreateTopicsRequest& request) {
+                                            const kafka::CreateTopicsRequest& request,
+                                            const AdmitMutations& admit) {
     std::vector<base::TopicId> ids(request.topics.size());
     for (auto& id : ids) id = core.draw_uuid();
-    return decided(create_topics(core.state(), request, ids, start_of(core)));
+    return decided(create_topics(core.state(), request, ids, start_of(core), admit));
 }
 
 Decided<kafka::DeleteTopicsResponse> decide(Service::Core& core,
-                                            const kafka::DeleteTopicsRequest& request) {
-    return decided(delete_topics(core.state(), request, deletion_time(core)));
+                                            const kafka::DeleteTopicsRequest& request,
+                                            const AdmitMutations& admit) {
+    return decided(delete_topics(core.state(), request, deletion_time(core), admit));
 }
 
 Decided<kafka::AlterDeletedTopicResponse> decide(Service::Core& core,
@@ -119,8 +121,10 @@ Decided<kafka::DescribeDeletedTopicsResponse> decide(
 }
 
 Decided<kafka::CreatePartitionsResponse> decide(Service::Core& core,
-                                                const kafka::CreatePartitionsRequest& request) {
-    return decided(create_partitions(core.state(), request, start_of(core)));
+                                                const kafka::CreatePartitionsRequest& request,
+                                                const AdmitMutations& admit) {
+    return decided(
+        create_partitions(core.state(), request, start_of(core), /*by_link=*/false, admit));
 }
 
 Decided<kafka::AlterConfigsResponse> decide(Service::Core& core,

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "controller/decisions/decision.h"
+#include "controller/decisions/topics.h"
 #include "controller/raft/configuration.h"
 #include "controller/service/core.h"
 #include "controller/service/requests.h"
@@ -39,6 +40,12 @@ MOLDAU_REQUESTS_OF_ANYBODY(MOLDAU_DECIDE)
     Decided<kafka::Name##Response> decide(Service::Core&, const kafka::Name##Request&, \
                                           const Requester&);
 MOLDAU_REQUESTS_OF_SOMEBODY(MOLDAU_DECIDE)
+#undef MOLDAU_DECIDE
+/// The same within a quota.
+#define MOLDAU_DECIDE(Name)                                                            \
+    Decided<kafka::Name##Response> decide(Service::Core&, const kafka::Name##Request&, \
+                                          const AdmitMutations& = nullptr);
+MOLDAU_COUNTED_REQUESTS(MOLDAU_DECIDE)
 #undef MOLDAU_DECIDE
 
 }  // namespace controller

@@ -49,10 +49,7 @@
     X(BrokerRegistration)             \
     X(CommitTier)                     \
     X(CreateAcls)                     \
-    X(CreatePartitions)               \
-    X(CreateTopics)                   \
     X(DeleteAcls)                     \
-    X(DeleteTopics)                   \
     X(DescribeDeletedTopics)          \
     X(DescribeLinks)                  \
     X(DescribeQuorum)                 \
@@ -75,8 +72,12 @@
     X(ExpireDelegationToken)           \
     X(RenewDelegationToken)
 
+/// Those that count against a client's controller_mutation_rate.
+#define MOLDAU_COUNTED_REQUESTS(X) X(CreatePartitions) X(CreateTopics) X(DeleteTopics)
+
 /// The kinds of request that the active controller answers, whoever they came to.
-#define MOLDAU_CONTROLLER_REQUESTS(X) MOLDAU_REQUESTS_OF_ANYBODY(X) MOLDAU_REQUESTS_OF_SOMEBODY(X)
+#define MOLDAU_CONTROLLER_REQUESTS(X) \
+    MOLDAU_REQUESTS_OF_ANYBODY(X) MOLDAU_COUNTED_REQUESTS(X) MOLDAU_REQUESTS_OF_SOMEBODY(X)
 
 namespace controller {
 
