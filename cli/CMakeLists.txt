@@ -42,7 +42,7 @@ moldau_library(cli
         client/profile.cc
         cluster/acls.cc cluster/alter_configs.cc cluster/audit.cc cluster/balance.cc cluster/balance_view.cc
         cluster/balance_wait.cc cluster/brokers.cc cluster/deleted_topics.cc cluster/features.cc cluster/fetch.cc
-        cluster/group_report.cc cluster/groups.cc cluster/health.cc cluster/log_dirs.cc cluster/look.cc
+        cluster/catch_up.cc cluster/group_report.cc cluster/groups.cc cluster/health.cc cluster/log_dirs.cc cluster/look.cc
         cluster/offsets.cc cluster/overview.cc cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc
         cluster/tokens.cc cluster/topics.cc cluster/transactions.cc cluster/user_dump.cc cluster/users.cc
         cluster/quotas.cc cluster/voters.cc
@@ -99,7 +99,7 @@ moldau_test(cli_test
         local/cluster_test.cc local/faults_test.cc local/folder_test.cc local/security_test.cc
         node/certificates_test.cc node/configuration_test.cc node/image_sources_test.cc node/own_node_test.cc
         node/service_manager_test.cc
-        partitions/moves_test.cc partitions/set_aside_records_test.cc
+        cluster/catch_up_test.cc partitions/moves_test.cc partitions/set_aside_records_test.cc
         records/acquired_records_test.cc records/filter_test.cc records/input_test.cc records/scan_test.cc
         terminal/output_test.cc terminal/progress_test.cc terminal/record_text_test.cc terminal/secret_arguments_test.cc
     DEPS cli)

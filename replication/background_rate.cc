@@ -9,22 +9,27 @@ namespace {
 
 constexpr size_t kMinBaselineSamples = 4;
 constexpr size_t kMaxBaselineSamples = 64;
+/// The lower quartile, as other brokers' background work slows some of the samples too.
+constexpr size_t kUsualPercentile = 25;
+constexpr size_t kNoisePercentile = 95;
 /// A shorter latency is never worth delaying a recovery for.
 constexpr int64_t kToleratedUs = 3000;
 constexpr double kQuickGrowth = 1.25;
 /// Slow, because every probe of the limit costs produces a stall.
 constexpr double kSlowGrowth = 1.02;
 
-/// From 1.25 to 4 times the usual mean, as the mean of few produces is mostly noise.
-int64_t tolerated_mean_us(int64_t usual_us, int64_t produces) {
-    const int64_t margin_us = std::clamp(usual_us * 16 / produces, usual_us / 4, usual_us * 3);
-    return std::max(usual_us + margin_us, kToleratedUs);
-}
+/// A partition is at risk until it is repaired, so repair has a higher floor and grows faster.
+constexpr int64_t kRepairMinRateFactor = 4;
+constexpr double kQuickRepairGrowth = 2;
+constexpr double kSlowRepairGrowth = 1.1;
+/// A hiccup of a disk or a host touches at most so many intervals in a row.
+constexpr int kMaxNoiseIntervals = 2;
 
 }  // namespace
 
 void BackgroundRate::set_min_bytes_per_s(int64_t bytes_per_s) {
-    const auto min_rate = static_cast<double>(bytes_per_s);
+    const auto min_rate =
+        static_cast<double>(bytes_per_s * (work_ == Work::repair ? kRepairMinRateFactor : 1));
     if (min_rate != min_rate_) rate_ = min_rate_ = min_rate;
 }
 
@@ -46,15 +51,31 @@ void BackgroundRate::update(const Interval& interval) {
     const bool is_baseline = used <= min_rate_ || (was_limited && rate_ <= min_rate_);
     if (is_baseline) add_baseline_sample(interval.produce_mean_us);
     if (baseline_us_.size() < kMinBaselineSamples) return;
-    const int64_t usual_us = usual_mean_us();
+    const int64_t usual_us = baseline_us(kUsualPercentile);
     // The baseline may date from a heavier load.
     if (!is_baseline && interval.produce_mean_us < usual_us / 2)
         add_baseline_sample(interval.produce_mean_us);
-    if (interval.produce_mean_us > tolerated_mean_us(usual_us, interval.produces)) {
-        if (!is_baseline) slow_down(used);
-    } else {
-        speed_up(used);
+    if (interval.produce_mean_us <= tolerated_mean_us(usual_us, interval.produces)) {
+        slow_intervals_ = 0;
+        return speed_up(used);
     }
+    ++slow_intervals_;
+    if (!is_baseline && !is_noise(interval.produce_mean_us)) slow_down(used);
+}
+
+/// From 1.25 to 4 times the usual mean, as the mean of few produces is mostly noise. For repair it
+/// is at least twice the usual mean.
+int64_t BackgroundRate::tolerated_mean_us(int64_t usual_us, int64_t produces) const {
+    const int64_t min_margin_us = work_ == Work::repair ? usual_us : usual_us / 4;
+    const int64_t margin_us = std::clamp(usual_us * 16 / produces, min_margin_us, usual_us * 3);
+    return std::max(usual_us + margin_us, kToleratedUs);
+}
+
+/// Whether produces have such short spikes without background work too. Repair is not blamed for
+/// any short spike.
+bool BackgroundRate::is_noise(int64_t mean_us) const {
+    if (slow_intervals_ > kMaxNoiseIntervals) return false;
+    return work_ == Work::repair || mean_us <= baseline_us(kNoisePercentile);
 }
 
 void BackgroundRate::add_baseline_sample(int64_t mean_us) {
@@ -62,12 +83,11 @@ void BackgroundRate::add_baseline_sample(int64_t mean_us) {
     baseline_us_.push_back(mean_us);
 }
 
-/// The lower quartile, as other brokers' background work slows some of the samples too.
-int64_t BackgroundRate::usual_mean_us() const {
+int64_t BackgroundRate::baseline_us(size_t percentile) const {
     std::vector samples(baseline_us_.begin(), baseline_us_.end());
-    const auto quartile = samples.begin() + std::ssize(samples) / 4;
-    std::ranges::nth_element(samples, quartile);
-    return *quartile;
+    const auto nth = samples.begin() + static_cast<ptrdiff_t>(samples.size() * percentile / 100);
+    std::ranges::nth_element(samples, nth);
+    return *nth;
 }
 
 void BackgroundRate::slow_down(double used) {
@@ -80,7 +100,9 @@ void BackgroundRate::speed_up(double used) {
     if (used < rate_ * 3 / 4) return;
     // It is well past the rate that did harm, so that had another cause.
     if (rate_ > safe_rate_ * 5 / 3) safe_rate_ = std::numeric_limits<double>::infinity();
-    rate_ = std::clamp(safe_rate_, rate_ * kSlowGrowth, rate_ * kQuickGrowth);
+    const bool is_repair = work_ == Work::repair;
+    rate_ = std::clamp(safe_rate_, rate_ * (is_repair ? kSlowRepairGrowth : kSlowGrowth),
+                       rate_ * (is_repair ? kQuickRepairGrowth : kQuickGrowth));
 }
 
 }  // namespace replication

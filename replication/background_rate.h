@@ -12,6 +12,14 @@ class BackgroundRate {
   public:
     static constexpr int64_t kDefaultMinBytesPerSecond = 4 << 20;
 
+    enum class Work : uint8_t {
+        deferrable,  // moves, compaction and the scrub
+        repair,      // the catch-up of a replica that has fallen out of the ISR
+    };
+    explicit BackgroundRate(Work work = Work::deferrable) : work_(work) {
+        set_min_bytes_per_s(kDefaultMinBytesPerSecond);
+    }
+
     struct Interval {
         int64_t duration_ms = 0;
         int64_t produces = 0;
@@ -28,12 +36,16 @@ class BackgroundRate {
     static constexpr int64_t kIdleAfterMs = 2000;
 
     void add_baseline_sample(int64_t mean_us);
-    int64_t usual_mean_us() const;
+    int64_t baseline_us(size_t percentile) const;
+    int64_t tolerated_mean_us(int64_t usual_us, int64_t produces) const;
+    bool is_noise(int64_t mean_us) const;
     void slow_down(double used);
     void speed_up(double used);
 
-    double min_rate_ = kDefaultMinBytesPerSecond;
-    double rate_ = min_rate_;
+    const Work work_;
+    double min_rate_ = 0;
+    double rate_ = 0;
+    int slow_intervals_ = 0;  // in a row
     /// The rate grows quickly up to this, and slowly beyond.
     double safe_rate_ = std::numeric_limits<double>::infinity();
     int64_t idle_ms_ = kIdleAfterMs;

@@ -122,6 +122,42 @@ TEST_F(BackgroundRateTest, ToleratesLatenciesThatAreShortAnyway) {
     EXPECT_GE(rate.bytes_per_s(), demand);
 }
 
+/// Two intervals in seven are five times as slow, whatever the background work does.
+int64_t rate_beside_hiccups(BackgroundRate& rate, int idle_intervals, int busy_intervals) {
+    for (int i = 0; i < idle_intervals + busy_intervals; ++i) {
+        const int64_t used = i < idle_intervals ? 0 : rate.bytes_per_s().value_or(0);
+        rate.update({250, 100, i % 7 >= 5 ? 40'000 : 8000, used / 4});
+    }
+    return rate.bytes_per_s().value_or(0);
+}
+
+TEST_F(BackgroundRateTest, HiccupsThatItDoesNotCauseDoNotHoldItDown) {
+    EXPECT_GE(rate_beside_hiccups(rate, 28, 28), 200 * kMiB);
+}
+
+TEST(RepairRateTest, ReachesTheSpeedOfADiskWithinTwoSeconds) {
+    BackgroundRate rate(BackgroundRate::Work::repair);
+    EXPECT_GE(rate_beside_hiccups(rate, 4, 8), 500 * kMiB);
+}
+
+TEST(RepairRateTest, YieldsToLastingHarmDownToItsHigherFloor) {
+    BackgroundRate rate(BackgroundRate::Work::repair);
+    rate_beside_hiccups(rate, 4, 8);
+    for (int i = 0; i < 20; ++i)
+        rate.update({250, 100, 20'000, rate.bytes_per_s().value_or(0) / 4});
+    EXPECT_EQ(rate.bytes_per_s(), 4 * kMinRate);
+}
+
+TEST(BackgroundThrottleTest, RepairNeitherWaitsForOtherWorkNorLeavesItADebt) {
+    io::FakeShards shards;
+    BackgroundThrottle throttle(1);
+    throttle.record_produce(shards.at(0), 5ms);
+    throttle.tick(shards.at(0));
+    EXPECT_EQ(throttle.spend(kMinRate, 0), 1000);
+    EXPECT_EQ(throttle.spend_on_catch_up(BackgroundRate::Work::repair, 4 * kMinRate, 0), 1000);
+    EXPECT_EQ(throttle.spend(kMinRate, 0), 2000);
+}
+
 TEST(BackgroundThrottleTest, CallersShareTheRateAndSaveUpNoBurst) {
     io::FakeShards shards;
     BackgroundThrottle throttle(1);
@@ -133,14 +169,14 @@ TEST(BackgroundThrottleTest, CallersShareTheRateAndSaveUpNoBurst) {
     EXPECT_EQ(throttle.spend(kMinRate, 60'000), 60'990);
 }
 
-TEST(BackgroundThrottleTest, OtherWorkWaitsForACatchUpButNotTheReverse) {
+TEST(BackgroundThrottleTest, OtherWorkWaitsForAMoveButNotTheReverse) {
     io::FakeShards shards;
     BackgroundThrottle throttle(1);
     throttle.record_produce(shards.at(0), 5ms);
     throttle.tick(shards.at(0));
     EXPECT_EQ(throttle.spend(10 * kMinRate, 0), 10'000);
-    EXPECT_EQ(throttle.spend_on_catch_up(kMinRate, 0), 1000);
-    EXPECT_EQ(throttle.spend_on_catch_up(kMinRate, 0), 2000);
+    EXPECT_EQ(throttle.spend_on_catch_up(BackgroundRate::Work::deferrable, kMinRate, 0), 1000);
+    EXPECT_EQ(throttle.spend_on_catch_up(BackgroundRate::Work::deferrable, kMinRate, 0), 2000);
     EXPECT_EQ(throttle.spend(kMinRate, 0), 13'000);
 }
 

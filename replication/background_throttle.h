@@ -12,7 +12,8 @@
 
 namespace replication {
 
-/// Spaces out the background I/O of a broker, so that it keeps to one BackgroundRate in total.
+/// Spaces out the background I/O of a broker, so that it keeps to one BackgroundRate for repair,
+/// and to another for all other work.
 class BackgroundThrottle {
   public:
     explicit BackgroundThrottle(size_t shard_count) : by_shard_(shard_count) {}
@@ -30,10 +31,11 @@ class BackgroundThrottle {
     /// Counts a step of background work, and returns the earliest time for the caller's next one.
     base::InstantMs spend(uint64_t bytes, base::InstantMs now);
     /// Like spend(), but waits for no other kind of work: a partition is under-replicated
-    /// meanwhile.
-    base::InstantMs spend_on_catch_up(uint64_t bytes, base::InstantMs now);
+    /// meanwhile, or is being moved.
+    base::InstantMs spend_on_catch_up(BackgroundRate::Work, uint64_t bytes, base::InstantMs now);
     /// Nullopt if there is no limit.
-    std::optional<int64_t> bytes_per_s() const;
+    std::optional<int64_t> bytes_per_s(
+        BackgroundRate::Work = BackgroundRate::Work::deferrable) const;
     void set_min_bytes_per_s(int64_t);
 
   private:
@@ -50,16 +52,19 @@ class BackgroundThrottle {
     void end_interval(base::InstantMs now);
     /// Advances `paid_until_ms` by the time that the bytes take, and returns it. Requires the
     /// mutex.
-    base::InstantMs charge(double& paid_until_ms, uint64_t bytes, base::InstantMs now) const;
+    static base::InstantMs charge(const BackgroundRate&, double& paid_until_ms, uint64_t bytes,
+                                  base::InstantMs now);
 
     std::vector<Produces> by_shard_;
     mutable std::mutex mutex_;  // guards the rest
     BackgroundRate rate_;
+    BackgroundRate repair_rate_{BackgroundRate::Work::repair};
     std::optional<base::InstantMs> interval_began_;
     Produces interval_produces_;
     int64_t interval_bytes_ = 0;
-    double paid_until_ms_ = 0;  // for all work
-    double catch_up_paid_until_ms_ = 0;
+    double paid_until_ms_ = 0;  // for all work but repair
+    double move_paid_until_ms_ = 0;
+    double repair_paid_until_ms_ = 0;
 };
 
 }  // namespace replication

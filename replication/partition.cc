@@ -60,6 +60,7 @@ void Partition::assign(const replica::Assignment& to) {
     CHECK(shard_.here());
     assign_copy(to.copy);
     undelete_epoch_ = to.undelete_epoch;
+    is_reassigning_ = to.is_reassigning;
     tier_.assign(to);
     carry_out(replica_.assign(to, shard_.now()));
     follow_tier();

@@ -181,6 +181,7 @@ class Partition {
     bool is_current_leader() const { return serving() && !replica_.resigns() && !thawed(); }
     /// Leading, and not cut off from those who say so.
     bool serving() const { return leading() && !cut_off(); }
+    bool is_reassigning() const { return is_reassigning_; }
     base::LeaderEpoch leader_epoch() const { return replica_.epoch(); }
     base::Offset high_watermark() const { return replica_.high_watermark(); }
     /// See storage::Log::last_stable_offset.
@@ -310,6 +311,7 @@ class Partition {
     replica::Replica replica_;
     CopyStatus copy_;
     base::LeaderEpoch undelete_epoch_ = -1;
+    bool is_reassigning_ = false;
     std::shared_ptr<Partition*> alive_;  // work that comes back finds this, or nothing
 
     DelayedRequests delayed_;

@@ -273,6 +273,7 @@ std::vector<std::string> Health::what_to_do() const {
         out.emplace_back(
             "Synchronize the clocks. Until then, nothing expires ahead of the cluster's time.");
     if (controller && !leaderless.empty()) out.push_back(how_to_get_leaders(*this));
+    for (const CatchUp& one : catch_ups) out.push_back(one.text() + ".");
     if (!lagging.empty() && degradations.empty())
         out.push_back("Replicas on " +
                       named("broker", "brokers", {lagging.begin(), lagging.end()}, "", "") +
@@ -340,6 +341,8 @@ nlohmann::ordered_json Health::json() const {
              {"cause", one.cause},
              {"directory", one.directory.empty() ? Json() : Json(one.directory)},
              {"message", one.message}});
+    auto catching_up = Json::array();
+    for (const CatchUp& one : catch_ups) catching_up.push_back(one.json());
     return {{"cluster", cluster.empty() ? Json() : Json(cluster)},
             {"state", name(state())},
             {"healthy", state() == State::healthy},
@@ -362,6 +365,7 @@ nlohmann::ordered_json Health::json() const {
             {"offline", offline},
             {"under_min_isr", under_min_isr},
             {"under_replicated", under_replicated},
+            {"catching_up", catching_up},
             {"degraded_topics", degraded},
             {"offline_partitions", leaderless},
             {"offline_replicas", replicas},

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/cluster/balance.h"
+#include "cli/cluster/catch_up.h"
 #include "cli/cluster/describe.h"
 #include "cli/cluster/overview.h"
 #include "cli/cluster/survey.h"
@@ -46,6 +47,7 @@ struct Health {
     std::vector<std::string> config_warnings, clock_problems;  // in the controller's words
     std::vector<kafka::Degradation> degradations;
     std::vector<kafka::BlockedQueue> blocked_queues;
+    std::vector<CatchUp> catch_ups;
     kafka::BackupStatus backups;
     std::optional<base::TimestampMs> last_backup_ms;
     std::string unread;  // why it could not be asked for topics; empty: it was

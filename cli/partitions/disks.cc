@@ -1,9 +1,24 @@
 #include "cli/partitions/disks.h"
 
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <thread>
+
 #include "cli/terminal/output.h"
 #include "common/kafka/messages/describe_log_dirs.h"
 
 namespace cli {
+
+namespace {
+
+std::map<int32_t, CatchUp> read_catch_ups(KafkaClient& client,
+                                          const kafka::MetadataResponse& metadata) {
+    DisksOfBrokers disks(client);
+    return catch_ups_of(metadata, std::bind_front(&DisksOfBrokers::size, &disks));
+}
+
+}  // namespace
 
 const DisksOfBrokers::Disks& DisksOfBrokers::of(int32_t broker) {
     const auto [it, is_new] = known_.try_emplace(broker);
@@ -51,6 +66,33 @@ base::Status check_room(KafkaClient& client, const Moves& moves,
                                       "\nAdd a broker or disks, or delete what is not needed.");
     }
     return base::ok();
+}
+
+std::vector<CatchUp> measure_catch_ups(KafkaClient& client,
+                                       const kafka::MetadataResponse& metadata) {
+    using namespace std::chrono_literals;
+    constexpr int64_t min_timed_bytes = 8 << 20;
+    const auto began = std::chrono::steady_clock::now();
+    const auto first = read_catch_ups(client, metadata);
+    const auto took = std::chrono::steady_clock::now() - began;
+    std::map<int32_t, CatchUp> second;
+    const auto pause = std::max<std::chrono::steady_clock::duration>(took, 1s);
+    if (std::ranges::any_of(
+            first, [](const auto& one) { return one.second.missing_bytes >= min_timed_bytes; })) {
+        std::this_thread::sleep_until(began + pause);
+        second = read_catch_ups(client, metadata);
+    }
+    std::vector<CatchUp> out;
+    for (const auto& [id, before] : first) {
+        const auto after = second.find(id);
+        const bool is_timed =
+            after != second.end() && after->second.partitions == before.partitions;
+        out.push_back(is_timed ? after->second : before);
+        if (is_timed)
+            out.back().bytes_per_second =
+                (before.missing_bytes - after->second.missing_bytes) * 1000 / (pause / 1ms);
+    }
+    return out;
 }
 
 }  // namespace cli

@@ -4,8 +4,10 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "cli/client/kafka_client.h"
+#include "cli/cluster/catch_up.h"
 #include "cli/partitions/moves.h"
 #include "common/base/status.h"
 
@@ -35,5 +37,8 @@ class DisksOfBrokers {
 
 /// kFailedPrecondition: a broker would get more than its disks have left.
 base::Status check_room(KafkaClient&, const Moves&, const kafka::MetadataResponse&);
+
+/// Reads the sizes of the logs. If much is missing, it does so again a second later, for the rate.
+std::vector<CatchUp> measure_catch_ups(KafkaClient&, const kafka::MetadataResponse&);
 
 }  // namespace cli

@@ -27,12 +27,23 @@ void Replica::time_followers(Leader& leader, InstantMs now) {
         if (const auto end = peer.pace.awaits_peers(); end && others_have(leader, peer, *end))
             peer.pace.peers_reached(*end, now);
         peer.pace.reached(safe_end(peer), options_.slow_ms, now);
-        judge_pace(peer, now);
+        judge_pace(leader, peer, now);
     }
 }
 
-/// One that only catches up is not put on probation: nobody has waited for it.
-void Replica::judge_pace(Peer& peer, InstantMs now) const {
+/// Whether the ISR has no other replica in its rack that keeps up.
+bool Replica::is_last_of_its_rack(const Leader& leader, const Peer& peer) const {
+    const auto rack_of = [this](BrokerId id) { return known(id) ? known(id)->rack : -1; };
+    const int32_t rack = rack_of(peer.id);
+    if (rack < 0 || rack == rack_of(self_.id)) return false;
+    return std::ranges::none_of(leader.peers, [&](const Peer& p) {
+        return p.id != peer.id && p.in_isr && !p.is_slow() && rack_of(p.id) == rack;
+    });
+}
+
+/// One that only catches up is not put on probation: nobody has waited for it. Nor is the last of a
+/// rack, whose delay may be that of the link between the racks: producers slow down instead.
+void Replica::judge_pace(const Leader& leader, Peer& peer, InstantMs now) const {
     const bool is_judged = peer.in_isr || peer.probation.running();
     // On a saturated network, a write's delay depends on what is ahead of it on each stream. So the
     // slower the others have been lately, the longer a member must be late.
@@ -42,7 +53,7 @@ void Replica::judge_pace(Peer& peer, InstantMs now) const {
     const InstantMs limit_ms =
         std::max(options_.slow_for_ms, peer.in_isr ? min_peer_delays * peer_delay_ms : 0);
     if (is_judged && peer.pace.late_for(options_.slow_ms, now) >= limit_ms) {
-        peer.probation.restart(options_.probation, now);
+        if (!is_last_of_its_rack(leader, peer)) peer.probation.restart(options_.probation, now);
         peer.pace = {};
     }
     peer.probation.expire(now);

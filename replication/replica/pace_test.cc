@@ -29,6 +29,7 @@ class PaceTest : public ReplicaTest {
         if (!e.propose) return;
         auto next = row(1, core.row().version + 1, proposed(e));
         next.min_isr = min_isr;
+        for (const auto& [id, rack] : racks) next.brokers.at(id).rack = rack;
         changes = core.assign(next, now).isr_changes;
     }
     void set_min_isr(int value, Ids isr) {
@@ -47,6 +48,15 @@ class PaceTest : public ReplicaTest {
     }
     const Ids& isr() const { return core.row().isr; }
 
+    void set_racks(std::map<BrokerId, int32_t> of_brokers) {
+        racks = std::move(of_brokers);
+        auto next = row(1, core.row().version + 1, isr());
+        next.min_isr = min_isr;
+        for (const auto& [id, rack] : racks) next.brokers.at(id).rack = rack;
+        core.assign(next, now);
+    }
+
+    std::map<BrokerId, int32_t> racks;
     int min_isr = 2;
     uint64_t session = 1, reports = 1;
     Changes changes;
@@ -76,6 +86,20 @@ TEST_F(PaceTest, AFollowerThatIsLateOnlyNowAndThenReturns) {
         write(5, 10);
     }
     EXPECT_EQ(isr(), (Ids{me, b, c}));
+}
+
+TEST_F(PaceTest, TheLastReplicaOfARackStaysHoweverLateItIs) {
+    set_racks({{me, 0}, {b, 0}, {c, 1}});
+    for (int i = 0; i < 30; ++i) write(5, 2000);
+    EXPECT_EQ(isr(), (Ids{me, b, c}));
+    decide(report_disk(c, true));
+    EXPECT_EQ(isr(), (Ids{me, b})) << "a slow disk has nothing to do with distance";
+}
+
+TEST_F(PaceTest, ALateReplicaLeavesIfItsRackHasAnother) {
+    set_racks({{me, 0}, {b, 1}, {c, 1}});
+    for (int i = 0; i < 4; ++i) write(5, 600);
+    EXPECT_EQ(isr(), (Ids{me, b}));
 }
 
 TEST_F(PaceTest, NothingWaitsForAFollowerOnProbation) {

@@ -39,6 +39,8 @@ struct Broker {
     int64_t epoch = -1;   // of its registration: which process it is
     bool active = false;  // neither fenced nor shutting down
     bool shutting_down = false;
+    /// Replicas of a partition that are in the same rack have the same number; -1: it has no rack.
+    int32_t rack = -1;
 
     bool operator==(const Broker&) const = default;
 };
@@ -75,6 +77,7 @@ struct Assignment {
     LeaderEpoch undelete_epoch = -1;     // for the shell; see metadata::Partition
     base::Tier tier = {};                // for the shell
     base::TierConfig tier_config = {};   // for the shell
+    bool is_reassigning = false;         // for the shell
 };
 
 /// Why a replica joined or left the ISR, or leads no more.

@@ -15,7 +15,8 @@ inline transport::DirectCall::Options call_options(const Options& options,
             .max_message_bytes = max_message_bytes,
             .handshake_timeout = options.handshake_timeout,
             .keepalive_time = options.keepalive_time,
-            .keepalive_timeout = options.keepalive_timeout};
+            .keepalive_timeout = options.keepalive_timeout,
+            .has_open_window = true};
 }
 
 }  // namespace replication::streams

@@ -1,4 +1,5 @@
 #pragma once
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <deque>
@@ -135,6 +136,7 @@ class Feed {
     std::optional<Chunk> take_fetched(Entry&);
     void end_fetch();
     void fetch_soon();
+    base::InstantMs& yield_until(const Partition&);
     void fetch_next();
     void retry_held_back(base::InstantMs now);
     void spend_background(Entry&, const Partition&, uint64_t bytes);
@@ -155,7 +157,7 @@ class Feed {
     std::deque<base::TopicPartition> behind_;  // wait for the pool
     bool fetching_ = false;                    // one at a time, until what was read is taken
     bool fetch_posted_ = false;
-    base::InstantMs yield_until_ = 0;
+    std::array<base::InstantMs, 2> yield_until_{};  // by BackgroundRate::Work
     uint64_t growth_bytes_ = 0;  // appended to the logs that catch up, and not yet sent
     std::unique_ptr<io::Timer> quota_timer_;
     absl::flat_hash_map<base::TopicPartition, replica::Offer> failed_;  // see retry_failed()

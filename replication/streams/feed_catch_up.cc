@@ -11,7 +11,13 @@ namespace replication::streams {
 namespace {
 
 /// Produces wait behind a chunk on the stream, and behind its sync on the follower's disk.
-constexpr int64_t kYieldingChunkBytes = 256 << 10;
+constexpr int64_t kMinYieldingChunkBytes = 256 << 10;
+/// At a high rate a larger chunk takes no longer, and costs less.
+constexpr int64_t kMaxChunksPerSecond = 100;
+
+BackgroundRate::Work work_of(const Partition& here) {
+    return here.is_reassigning() ? BackgroundRate::Work::deferrable : BackgroundRate::Work::repair;
+}
 
 }  // namespace
 
@@ -64,6 +70,10 @@ bool Feed::yields(const Partition& here) const {
            world_.partitions.background().bytes_per_s().has_value();
 }
 
+base::InstantMs& Feed::yield_until(const Partition& here) {
+    return yield_until_.at(static_cast<size_t>(work_of(here)));
+}
+
 /// The first that may be read for.
 void Feed::fetch_next() {
     if (fetching_) return;
@@ -78,7 +88,7 @@ void Feed::fetch_next() {
             drop(id);
             continue;
         }
-        if ((now < yield_until_ && yields(*here)) ||
+        if ((now < yield_until(*here) && yields(*here)) ||
             (throttled(*found->second, *here) && world_.quotas.wait_ms(id, to_, now) > 0)) {
             behind_.push_back(id);
             continue;
@@ -91,7 +101,8 @@ void Feed::fetch_next() {
 /// Polls, as other shards spend too, and a follower that joins the ISR need not wait any longer.
 void Feed::retry_held_back(base::InstantMs now) {
     auto pause = options_.quota_pause;
-    if (now < yield_until_) pause = std::min(pause, std::chrono::milliseconds(yield_until_ - now));
+    for (const base::InstantMs until : yield_until_)
+        if (now < until) pause = std::min(pause, std::chrono::milliseconds(until - now));
     quota_timer_ = world_.home.after(pause, [this] {
         quota_timer_.reset();
         fetch_next();
@@ -107,8 +118,8 @@ void Feed::spend_background(Entry& entry, const Partition& here, uint64_t bytes)
     const uint64_t free = std::min(bytes, growth_bytes_);
     growth_bytes_ -= free;
     if (bytes > free)
-        yield_until_ =
-            world_.partitions.background().spend_on_catch_up(bytes - free, world_.home.now());
+        yield_until(here) = world_.partitions.background().spend_on_catch_up(
+            work_of(here), bytes - free, world_.home.now());
 }
 
 /// The entry keeps its turn.
@@ -133,7 +144,11 @@ bool Feed::start_fetch(Entry& entry, const Partition& here) {
     auto max_bytes = static_cast<int64_t>(options_.message_bytes);
     if (is_throttled) max_bytes = std::min(max_bytes, world_.quotas.rate(entry.id, to_));
     const bool is_yielding = yields(here);
-    if (is_yielding) max_bytes = std::min(max_bytes, kYieldingChunkBytes);
+    if (is_yielding) {
+        const auto rate = world_.partitions.background().bytes_per_s(work_of(here)).value_or(0);
+        max_bytes =
+            std::min(max_bytes, std::max(kMinYieldingChunkBytes, rate / kMaxChunksPerSecond));
+    }
     if (start_loading_headers(entry, here, static_cast<uint32_t>(max_bytes))) return true;
     auto read = log.read(from, log.end(), static_cast<uint32_t>(max_bytes), true);
     if (!read.ok()) {

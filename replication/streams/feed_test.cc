@@ -198,7 +198,7 @@ class YieldingFeedTest : public FeedTest {
 
     YieldingFeedTest() {
         for (int i = 0; i < 32; ++i) append(kBatchBytes);
-        partitions.background().set_min_bytes_per_s(8 << 20);
+        partitions.background().set_min_bytes_per_s(2 << 20);  // repair gets four times as much
         partitions.background().record_produce(shards.at(0), 5ms);
         partitions.background().tick(shards.at(0));
     }

@@ -1,5 +1,6 @@
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -9,6 +10,7 @@
 #include "cli/cluster/describe.h"
 #include "cli/cluster/health.h"
 #include "cli/cluster/overview.h"
+#include "cli/partitions/disks.h"
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 
@@ -27,7 +29,12 @@ struct ClusterStatus {
             cli::survey(named, access, common.timeout() * 2 / 5);  // twice, at most
         BalanceStatus balance;
         auto overview = read_overview(survey, access, deadline, balance);
+        if (overview.ok()) drop_unfinished_replicas(*overview);
+        auto catch_ups = overview.ok()
+                             ? read_catch_ups(survey, access, deadline, overview->metadata)
+                             : std::vector<CatchUp>();
         Health health = assess(survey, std::move(overview), balance);
+        health.catch_ups = std::move(catch_ups);
         add_backups(survey, health);
         if (common.format == Format::json) print_json(health.json());
         else std::printf("%s\n", health.line(has_colour(STDOUT_FILENO)).c_str());
@@ -42,6 +49,21 @@ struct ClusterStatus {
             std::fprintf(stderr, "warning: %s. %s\n", health.backups.problem.c_str(),
                          health.backups.advice.c_str());
         return outcome(health);
+    }
+
+    /// Nothing while a broker is silent, which it would wait for.
+    static std::vector<CatchUp> read_catch_ups(const Survey& survey, const Access& access,
+                                               Deadline deadline,
+                                               const kafka::MetadataResponse& metadata) {
+        const auto is_silent = [&](const auto& broker) {
+            const Witness* witness = survey.at({broker.host, static_cast<uint16_t>(broker.port)});
+            return witness != nullptr && !witness->answers();
+        };
+        if (topics_out_of_sync(metadata).empty() ||
+            std::ranges::any_of(metadata.brokers, is_silent))
+            return {};
+        auto client = KafkaClient::connect(survey.best()->address.text(), access, deadline);
+        return client.ok() ? measure_catch_ups(*client, metadata) : std::vector<CatchUp>();
     }
 
     static void add_backups(const Survey& survey, Health& health) {
@@ -69,7 +91,6 @@ struct ClusterStatus {
     static Health assess(const Survey& survey, base::Result<ClusterOverview> overview,
                          const BalanceStatus& balance) {
         if (!overview.ok()) return health_of(survey, overview.status(), {}, balance);
-        drop_unfinished_replicas(*overview);
         Health health =
             health_of(survey, std::move(overview->metadata), overview->min_isr, balance);
         health.config_warnings = std::move(overview->config_warnings);

@@ -35,6 +35,7 @@ class DirectCall::Connection : public std::enable_shared_from_this<Connection> {
                                              .method = options_.method,
                                              .hello = std::move(hello),
                                              .shard = target.shard});
+        if (options_.has_open_window) session_->open_window();
         connecting_ = io::connect(
             shard_, target.address, options_.keepalive_timeout,
             [this, target](StreamResult stream) { on_connected(std::move(stream), target); });

@@ -50,6 +50,9 @@ class DirectCall {
         /// A peer that is silent for the time is pinged, and must respond within the timeout.
         std::chrono::milliseconds keepalive_time{2000};
         std::chrono::milliseconds keepalive_timeout{2000};
+        /// On a client: only TCP limits the server's bytes in flight, and its window follows the
+        /// bandwidth and the delay of the link. set_withholds_window() is of no use then.
+        bool has_open_window = false;
     };
 
     struct Target {

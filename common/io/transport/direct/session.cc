@@ -28,6 +28,8 @@ constexpr size_t header_overhead_bytes = 32;
 constexpr size_t max_queued_frames = 1000;
 /// Every peer accepts frames of this size (RFC 9113, 4.2).
 constexpr int32_t max_bypass_budget_bytes = 16 << 10;
+/// Far above the buffers that any system gives a socket.
+constexpr int32_t open_window_bytes = 1 << 30;
 /// nghttp2 withholds up to half of the window besides, so the peer can always send.
 constexpr size_t max_unreturned_bytes = Http2Session::window_bytes / 16;
 
@@ -201,6 +203,13 @@ std::unique_ptr<Http2Session> Http2Session::for_server(std::string hello_key,
         new Http2Session(false, std::move(hello_key), max_message_bytes, std::nullopt));
 }
 
+void Http2Session::open_window() {
+    receive_window_bytes_ = open_window_bytes;
+    const nghttp2_settings_entry setting{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, open_window_bytes};
+    CHECK(nghttp2_submit_settings(session_.get(), 0, &setting, 1) == 0);
+    CHECK(nghttp2_session_set_local_window_size(session_.get(), 0, 0, open_window_bytes) == 0);
+}
+
 base::MutableView Http2Session::input() {
     const auto space = messages_.space();
     input_ = space;
@@ -209,7 +218,8 @@ base::MutableView Http2Session::input() {
 
 base::Status Http2Session::received(size_t bytes) {
     input_ = receive_short_frames(input_.first(bytes));
-    if (unreturned_bytes_ > window_bytes) return http2_error(NGHTTP2_ERR_FLOW_CONTROL);
+    if (std::cmp_greater(unreturned_bytes_, receive_window_bytes_))
+        return http2_error(NGHTTP2_ERR_FLOW_CONTROL);
     if (input_.empty()) return base::ok();
     if (unreported_bytes_ > 0) RETURN_IF_ERROR(run_nghttp2());
     need_nghttp2();

@@ -64,6 +64,9 @@ class Http2Session {
     /// On a server: ends the call after the message in progress.
     void finish(const base::Status&);
     void ping();
+    /// On a client: raises the limit on the server's bytes in flight so far that it never applies.
+    /// Call before the first take_output().
+    void open_window();
     /// While set, the peer is granted no more window, so it can send at most `window_bytes`.
     void set_withholds_window(bool withholds) { withholds_window_ = withholds; }
     /// Removes and returns the bytes to send, as far as flow control allows.
@@ -113,6 +116,7 @@ class Http2Session {
     size_t unreturned_bytes_ = 0;
     size_t unconsumed_bytes_ = 0;  // likewise, received through nghttp2
     bool withholds_window_ = false;
+    int32_t receive_window_bytes_ = window_bytes;
 
     bool nghttp2_has_work_ = true;
     /// Payload that may be sent without nghttp2; 0 while that has work.

@@ -141,6 +141,18 @@ TEST_F(Http2SessionTest, AMessageLargerThanTheWindowWaitsForThePeer) {
     EXPECT_TRUE(messages == std::vector{message});
 }
 
+TEST_F(Http2SessionTest, AnOpenWindowLetsTheServerSendWithoutHearingFromTheClient) {
+    client->open_window();
+    ASSERT_TRUE(exchange().ok());
+    constexpr size_t count = 3 * Http2Session::window_bytes >> 20;
+    for (size_t i = 0; i < count; ++i) {
+        ASSERT_TRUE(server->can_send());
+        server->send({base::slice_of(patterned(1 << 20))});
+        ASSERT_TRUE(feed(*client, output_of(*server)).ok());
+    }
+    EXPECT_EQ(messages.size(), count);
+}
+
 TEST_F(Http2SessionTest, ShortMessagesStopAtTheWindowAndContinueWhenItIsReturned) {
     ASSERT_TRUE(exchange().ok());
     const base::Slice message = base::slice_of(patterned(1000));
