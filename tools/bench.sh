@@ -21,7 +21,7 @@ run) exec /usr/bin/python3 -m bench.suite.run "$@" ;;
 cluster) exec /usr/bin/python3 -m bench.suite.run --only events --only large --only failover "$@" ;;
 partitions | transactions) exec /usr/bin/python3 -m bench.suite.run --only "$wanted" "$@" ;;
 esac
-for module in broker.noisy_neighbor broker.scale broker.schemas clients.client \
+for module in broker.noisy_neighbor broker.scale broker.schemas broker.size clients.client \
     clients.client_failover clients.python_producer controller.controller \
     groups.groups replication.failover replication.link replication.profile_leader replication.small_batches \
     replication.slow_disk replication.tail security.security storage.bucket storage.compaction; do
