@@ -31,18 +31,23 @@ void Replica::time_followers(Leader& leader, InstantMs now) {
     }
 }
 
-/// Whether the ISR has no other replica in its rack that keeps up.
-bool Replica::is_last_of_its_rack(const Leader& leader, const Peer& peer) const {
+/// The last replica of a rack may be late only because it is far, so producers slow down instead.
+/// If it falls behind all the same, it stays only if the ISR would otherwise be in one rack.
+bool Replica::stays_for_its_rack(const Leader& leader, const Peer& peer, InstantMs now) const {
     const auto rack_of = [this](BrokerId id) { return known(id) ? known(id)->rack : -1; };
-    const int32_t rack = rack_of(peer.id);
-    if (rack < 0 || rack == rack_of(self_.id)) return false;
-    return std::ranges::none_of(leader.peers, [&](const Peer& p) {
-        return p.id != peer.id && p.in_isr && !p.is_slow() && rack_of(p.id) == rack;
-    });
+    const int32_t rack = rack_of(peer.id), own_rack = rack_of(self_.id);
+    if (rack < 0 || rack == own_rack) return false;
+    bool has_third_rack = false;
+    for (const Peer& other : leader.peers) {
+        if (other.id == peer.id || !other.in_isr || other.is_slow()) continue;
+        if (rack_of(other.id) == rack) return false;
+        has_third_rack = has_third_rack || rack_of(other.id) != own_rack;
+    }
+    constexpr int64_t max_far_thresholds = 10;
+    return !has_third_rack || lag_ms(leader, peer, now) < max_far_thresholds * options_.slow_ms;
 }
 
-/// One that only catches up is not put on probation: nobody has waited for it. Nor is the last of a
-/// rack, whose delay may be that of the link between the racks: producers slow down instead.
+/// One that only catches up is not put on probation: nobody has waited for it.
 void Replica::judge_pace(const Leader& leader, Peer& peer, InstantMs now) const {
     const bool is_judged = peer.in_isr || peer.probation.running();
     // On a saturated network, a write's delay depends on what is ahead of it on each stream. So the
@@ -53,7 +58,7 @@ void Replica::judge_pace(const Leader& leader, Peer& peer, InstantMs now) const 
     const InstantMs limit_ms =
         std::max(options_.slow_for_ms, peer.in_isr ? min_peer_delays * peer_delay_ms : 0);
     if (is_judged && peer.pace.late_for(options_.slow_ms, now) >= limit_ms) {
-        if (!is_last_of_its_rack(leader, peer)) peer.probation.restart(options_.probation, now);
+        if (!stays_for_its_rack(leader, peer, now)) peer.probation.restart(options_.probation, now);
         peer.pace = {};
     }
     peer.probation.expire(now);

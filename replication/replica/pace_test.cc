@@ -88,12 +88,20 @@ TEST_F(PaceTest, AFollowerThatIsLateOnlyNowAndThenReturns) {
     EXPECT_EQ(isr(), (Ids{me, b, c}));
 }
 
-TEST_F(PaceTest, TheLastReplicaOfARackStaysHoweverLateItIs) {
+TEST_F(PaceTest, TheOnlyReplicaInAnotherRackStaysHoweverLateItIs) {
     set_racks({{me, 0}, {b, 0}, {c, 1}});
-    for (int i = 0; i < 30; ++i) write(5, 2000);
+    for (int i = 0; i < 30; ++i) write(5, 8000);
     EXPECT_EQ(isr(), (Ids{me, b, c}));
     decide(report_disk(c, true));
     EXPECT_EQ(isr(), (Ids{me, b})) << "a slow disk has nothing to do with distance";
+}
+
+TEST_F(PaceTest, TheLastReplicaOfAThirdRackStaysWhileItKeepsUpWithSlowedProducers) {
+    set_racks({{me, 0}, {b, 1}, {c, 2}});
+    for (int i = 0; i < 30; ++i) write(5, 2000);
+    EXPECT_EQ(isr(), (Ids{me, b, c}));
+    write(5, 8000);
+    EXPECT_EQ(isr(), (Ids{me, b}));
 }
 
 TEST_F(PaceTest, ALateReplicaLeavesIfItsRackHasAnother) {

@@ -383,7 +383,7 @@ class Replica {
     size_t min_fast_replicas() const;
     bool others_have(const Leader&, const Peer&, Offset end) const;
     void time_followers(Leader&, InstantMs now);
-    bool is_last_of_its_rack(const Leader&, const Peer&) const;
+    bool stays_for_its_rack(const Leader&, const Peer&, InstantMs now) const;
     void judge_pace(const Leader&, Peer&, InstantMs now) const;
     void forget_pace(Peer&, InstantMs now) const;
     bool can_spare_the_slow(const Leader&, InstantMs now) const;
