@@ -32,6 +32,15 @@ constexpr base::Backoff kListBackupsBackoff{1000, kListBackupsEveryMs};
 constexpr base::InstantMs kMaxBackupYieldMs = 120'000;
 constexpr base::Backoff kScheduleBackoff{2000, 300'000};
 
+/// A backup uses no more memory than the requests may, but it needs one thread.
+backup::Writer::Options writer_options(const Memory& memory) {
+    constexpr size_t thread_memory_bytes = size_t{50} << 20;
+    backup::Writer::Options options;
+    options.threads =
+        std::clamp<size_t>(memory.requests.size() / thread_memory_bytes, 1, options.threads);
+    return options;
+}
+
 class NodeBackups final : public Backups {
   public:
     NodeBackups(Services& services, Local& first, BucketSetup bucket)
@@ -40,7 +49,7 @@ class NodeBackups final : public Backups {
           cluster_(services, first),
           objects_(*bucket_.store, bucket_.keys,
                    [this](auto time) { return cluster_.sleep(time); }),
-          writer_(cluster_, objects_, {}) {
+          writer_(cluster_, objects_, writer_options(services.memory)) {
         state_.list_error =
             bucket_.is_configured ? "this broker has not read the bucket yet" : no_bucket;
     }
