@@ -77,6 +77,17 @@ groups:
           summary: "{{ $labels.dir }} of {{ $labels.instance }} will be full within a day at the current rate"
           runbook_url: docs/runbooks/alerts.md#moldaudiskfullsoon
 
+      - alert: MoldauOpenFilesNearLimit
+        expr: |-
+          process_open_fds / process_max_fds > 0.8
+          and on (namespace, job, instance) moldau_build_info
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses over 80 % of its limit on open files and connections"
+          runbook_url: docs/runbooks/alerts.md#moldauopenfilesnearlimit
+
       - alert: MoldauUncleanElection
         expr: |-
           sum by (namespace, job) (

@@ -113,6 +113,20 @@ tests:
         eval_time: 40m
         exp_samples: [{labels: '{alertname="MoldauDiskFullSoon", dir="/a"}', value: 1}]
 
+  - name: a node is short of descriptors; other programs are not our concern
+    interval: 1m
+    input_series:
+      - {series: 'moldau_build_info{job="m", instance="0"}', values: 1x20}
+      - {series: 'process_open_fds{job="m", instance="0"}', values: 3000x9 3500x10}
+      - {series: 'process_max_fds{job="m", instance="0"}', values: 4096x20}
+      - {series: 'process_open_fds{job="other", instance="0"}', values: 4000x20}
+      - {series: 'process_max_fds{job="other", instance="0"}', values: 4096x20}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: [{labels: '{alertname="MoldauOpenFilesNearLimit", job="m"}', value: 1}]
+
   - name: an unclean election is told at once
     interval: 15s
     input_series:
