@@ -34,7 +34,7 @@ class LogMove;
 class ReadAhead;
 
 /// A range of a segment file: record batches exactly as they go to a client.
-/// Holding it keeps the file readable, even if retention removes the segment meanwhile.
+/// If retention removes the segment meanwhile, it stays readable unless descriptors are scarce.
 struct FileSlice {
     std::shared_ptr<const io::File> file;
     uint64_t position = 0;

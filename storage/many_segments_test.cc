@@ -1,8 +1,10 @@
 // The memory, the descriptors and the start of a log do not grow with what it stores.
+#include "absl/strings/escaping.h"
 #include "storage/checkpoint.h"
 #include "storage/log_fixture.h"
 #include "storage/open_files_fixture.h"
 #include "storage/scan.h"
+#include "storage/segment_summaries.h"
 
 namespace storage {
 namespace {
@@ -152,6 +154,19 @@ TEST_F(ManySegmentsTest, ADamagedRowOfSummariesIsIgnored) {
     ASSERT_TRUE(store->write(garbage, Store::Durability::synced).ok());
     opens_of_a_start();
     expect_every_record();
+}
+
+TEST(SegmentSummaries, AStoredRowIsRead) {
+    const auto row = SegmentSummaries::parse(
+        absl::HexStringToBytes("010000000000000000000000000000000300000000000001cb00000000000003e8"
+                               "00000000000003ea00000000000003eb000000011928a927"));
+    const auto* entry = row.find(0);
+    ASSERT_NE(entry, nullptr);
+    const SegmentSummary& s = entry->summary;
+    EXPECT_EQ(std::tuple(s.end, s.bytes, s.first_timestamp, s.newest, s.written_at),
+              std::tuple(3, 459u, 1000, 1002, 1003));
+    EXPECT_EQ(entry->index_entries, 1u);
+    EXPECT_EQ(row.find(3), nullptr);
 }
 
 /// Every batch has an index entry.

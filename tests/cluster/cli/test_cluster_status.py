@@ -1,10 +1,12 @@
 """`cluster status` says what is wrong, whatever it is, and within its time."""
 
+import os
 import time
 
 from tests.harness.command import ERROR, OK, UNAVAILABLE
 from tests.harness.waiting import wait_until
-from tests.support.cluster_state import ALL
+from tests.support import calls
+from tests.support.cluster_state import ALL, kill_until_fenced
 
 SECONDS = 5  # its time-out, if none is given
 SPARE_SECONDS = 5  # what a busy machine may take besides
@@ -99,3 +101,25 @@ def test_a_topic_is_described_though_leaders_are_gone(three):
                 [(-1, None, None, None)])
     wait_until(settled, "others lead what has other replicas")
     assert " -1 " in three("topic", "describe", "one-replica", to=asked).out
+
+
+def test_a_catch_up_is_shown_with_its_progress(three):
+    def catching_up():
+        return three.run("cluster", "status", "-o", "json").json["catching_up"]
+
+    three.start()
+    with three.connect() as client:
+        calls.create_on(client, "large", [0, 1, 2])
+    three("topic", "alter", "large", "--set", "leader.replication.throttled.replicas=*")
+    three("broker", "alter", 0, "--set", "leader.replication.throttled.rate=200000")
+    kill_until_fenced(three, 2)
+    three.produce("large", [os.urandom(10_000).hex() for _ in range(1500)], "--compression", "none", "--batch", 2)
+    three.local("restart", 2)
+    progress, = wait_until(lambda: [row for row in catching_up() if row["seconds_left"]], "it has a rate")
+    assert (progress["broker"], progress["partitions"]) == (2, 1)
+    assert 30_000_000 < progress["bytes"] < 31_000_000 and 0 < progress["missing_bytes"] < progress["bytes"]
+    told = three.run("cluster", "status")
+    assert "Broker 2 is catching up on 1 partition: " in told.out + told.err
+    three("broker", "alter", 0, "--delete", "leader.replication.throttled.rate")
+    wait_until(lambda: three.run("cluster", "status").code == OK, "it has caught up")
+    assert catching_up() == []

@@ -28,7 +28,7 @@ def open_files(pid):
 
 def produce(cluster, partition):
     with cluster.connect() as client:
-        return calls.produce(client, "t", batch(b"v"), partition)[0] == 0
+        return calls.produce(client, "t", batch(b"v" * 600), partition)[0] == 0
 
 
 def set_soft(pid, soft):
@@ -41,7 +41,7 @@ def test_more_segments_than_descriptors(cluster):
     assert limits(pid) == [2 * LIMIT, 2 * LIMIT]
     assert f"the limit of open files, {2 * LIMIT}, is low" in cluster.log()
     assert f"max.connections is {LIMIT} instead of 10000" in cluster.log()
-    cluster("topic", "create", "t", "--partitions", PARTITIONS, "--set", "segment.bytes=100")
+    cluster("topic", "create", "t", "--partitions", PARTITIONS, "--set", "segment.bytes=1024")
     assert all(produce(cluster, p) for _ in range(3) for p in range(PARTITIONS))
     assert open_files(pid) < LIMIT
     cluster.local("stop")

@@ -3,6 +3,7 @@
 import pathlib
 import random
 import shutil
+import subprocess
 
 import pytest
 from confluent_kafka import Producer
@@ -128,6 +129,24 @@ def test_erasure_removes_the_files(trio):
     assert [row["id"] for row in trio("topic", "erase", "secrets", "-o", "json").json["erased"]] == [later]
     wait_until_erased(trio, "secrets", later)
     assert "secrets" in trio("topic", "list").out
+
+
+def test_erased_records_leave_the_journal(cluster):
+    def files_with_cards():
+        """grep goes on when a file is removed meanwhile."""
+        return subprocess.run(["grep", "-rls", "card-number", cluster.folder / "broker-0/data"],
+                              capture_output=True, text=True, check=False).stdout
+
+    def is_journaled():
+        cluster.produce("cards", [f"{n}:card-number" for n in range(1000)], "--batch", 1, "--key-separator", ":")
+        # Overlayfs can't have a journal.
+        return "log.sync.method has no effect" in cluster.log() or "/journal\n" in files_with_cards()
+
+    cluster.start(ANY_DISK)
+    cluster("topic", "create", "cards", "--partitions", 50)
+    wait_until(is_journaled, "the journal has records")
+    cluster("topic", "delete", "cards", "--erase")
+    wait_until(lambda: not files_with_cards(), "no file has them")
 
 
 @pytest.mark.parametrize("setting, cause", [("deleted.topic.retention.ms=1", "past deleted.topic.retention.ms"),
