@@ -5,6 +5,7 @@
 
 #include "replication/partitions.h"
 #include "spdlog/spdlog.h"
+#include "storage/read_errors.h"
 
 namespace replication {
 
@@ -163,6 +164,7 @@ void Scrub::read_on(const std::shared_ptr<Reading>& reading, const base::Result<
 void Scrub::checked(const Reading& reading, const base::Status& why) {
     Partition* here = open(reading.id);
     const auto& segment = reading.check->segment();
+    if (storage::is_temporary(why)) return suspect_later(reading.id, segment.base);
     if (here != nullptr && reading.active) {
         // A truncation during the read looks like damage too, so it is read again once closed.
         const auto active = here->log().repair().active_segment();

@@ -111,6 +111,22 @@ TEST_F(ScrubTest, AnIntactActiveSegmentStaysOpen) {
     EXPECT_EQ(partition().log().repair().active_segment().value().base, 8);
 }
 
+TEST_F(ScrubTest, ASegmentThatCannotBeOpenedJustNowIsNotDamaged) {
+    for (int round = 0; round < 3; ++round) {
+        partition().maintain(io::wall_clock());
+        pass(milliseconds(1000));
+    }
+    flip();
+    disk.take_descriptors();
+    scrub();
+    pass(milliseconds(500));
+    EXPECT_FALSE(damaged());
+    disk.heal();
+    pass(milliseconds(6000));
+    EXPECT_EQ(read(0), ErrorCode::none);
+    EXPECT_EQ(read(5), ErrorCode::corrupt_message);
+}
+
 TEST_F(ScrubTest, AFollowersSegmentIsFetchedAgain) {
     const auto whole = content(4);
     donors.gives[1] = whole;

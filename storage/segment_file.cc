@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/log_move.h"
 #include "storage/open_files.h"
 
 namespace storage {
@@ -30,7 +31,10 @@ SegmentFile::~SegmentFile() {
 base::Status SegmentFile::reopen() const {
     if (disk_ == nullptr) return base::precondition(path_ + " was removed or replaced");
     auto file = disk_->open(path_, io::Open::existing);
-    if (absl::IsNotFound(file.status())) return base::data_loss(path_ + " is missing");
+    if (absl::IsNotFound(file.status()))
+        return disk_->exists(parent_of(path_) + std::string(moving_suffix))
+                   ? base::precondition(path_ + " is moving to another log directory")
+                   : base::data_loss(path_ + " is missing");
     ASSIGN_OR_RETURN(file_, std::move(file));
     ++OpenFiles::of_process().count_;
     return base::ok();
@@ -129,12 +133,15 @@ base::Status SegmentFile::sync() {
     const std::lock_guard syncing(sync_mutex_);
     if (absl::IsUnavailable(last_sync_)) return last_sync_;
     const uint64_t writes = writes_;
-    if (const std::lock_guard lock(mutex_); !file_ && synced_writes_ == writes) return base::ok();
+    std::unique_lock lock(mutex_);
+    const bool is_synced = synced_writes_ == writes;
+    if (!file_ && is_synced) return base::ok();
+    lock.unlock();
     const auto file = acquire(Use::read);
-    if (!file.ok()) return kind_ == Kind::index ? base::ok() : file.status();
+    if (!file.ok()) return is_synced || kind_ == Kind::index ? base::ok() : file.status();
     last_sync_ = (*file)->sync();
     RETURN_IF_ERROR(last_sync_);
-    std::unique_lock lock(mutex_);
+    lock.lock();
     synced_writes_ = std::max(synced_writes_.value_or(0), writes);
     offer_to_close(std::move(lock));
     return base::ok();

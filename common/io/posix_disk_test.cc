@@ -59,8 +59,8 @@ TEST_F(PosixDiskTest, ALockHoldsAgainstOtherProcessesAndEndsWithItsHolder) {
 TEST_F(PosixDiskTest, FilesAreNotInheritedByPrograms) {
     auto file = disk_->open(root_ + "/f", Open::create);
     ASSERT_TRUE(file.ok());
-    ASSERT_GE((*file)->descriptor(), 0);
-    std::string test = "test -e /proc/self/fd/" + std::to_string((*file)->descriptor());
+    ASSERT_GE((*file)->descriptor().number, 0);
+    std::string test = "test -e /proc/self/fd/" + std::to_string((*file)->descriptor().number);
     EXPECT_NE(::system(test.c_str()), 0);
 }
 

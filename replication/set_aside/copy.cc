@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "storage/read_errors.h"
 #include "storage/scan.h"
 
 namespace replication::set_aside {
@@ -16,6 +17,11 @@ std::string topic_of(const storage::Log& log, base::PartitionIndex index) {
     const std::string& name = log.name();
     const std::string suffix = absl::StrCat("-", index);
     return name.ends_with(suffix) ? name.substr(0, name.size() - suffix.size()) : name;
+}
+
+/// Keeps the first error, unless a later one is worth another attempt.
+void note_error(base::Status& first, const base::Status& read) {
+    if (first.ok() || storage::is_temporary(read)) first = read;
 }
 
 /// The planned contents of a file.
@@ -42,7 +48,7 @@ struct Plan {
             slices.back().size += scan.size();
             count(scan.header(), tail.high_watermark);
         }
-        unreadable.Update(more.status());
+        note_error(unreadable, more.status());
     }
 
     void count(const kafka::BatchView& batch, base::Offset high_watermark) {
@@ -111,7 +117,7 @@ Tail tail_of(const storage::Log& log, const base::TopicPartition& id, base::Offs
             from = read->next;
             continue;
         }
-        out.unreadable.Update(read.status());
+        note_error(out.unreadable, read.status());
         out.unreadable.Update(base::data_loss(absl::StrCat("no batch at offset ", from)));
         // The segments after a corrupt one may be intact.
         const auto corrupt = log.repair().closed_segment(from, out.end);
@@ -132,6 +138,7 @@ base::Result<Copy> write_copy(io::Disk& disk, const std::string& path, const Tai
         if (excess < slice.size) plan.add(slice, excess, tail);
         excess -= std::min<uint64_t>(excess, slice.size);
     }
+    if (storage::is_temporary(plan.unreadable)) return plan.unreadable;
     Copy out{
         .path = path,
         .shortfall = bytes > size_limit.bytes ? size_limit.limit : base::message(plan.unreadable)};

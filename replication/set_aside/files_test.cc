@@ -88,6 +88,19 @@ TEST_F(SetAsideFilesTest, SkipsACorruptSegment) {
     EXPECT_THAT(stored(disk), ElementsAre(4, 12, 14, 16, 18));
 }
 
+TEST_F(SetAsideFilesTest, FailsIfASegmentCouldNotBeOpened) {
+    for (int round = 0; round < 3; ++round) {
+        partition->maintain(io::wall_clock());
+        shards.settle();
+    }
+    disk.take_descriptors();
+    const Tail without_descriptors = tail(4);
+    disk.heal();
+    EXPECT_TRUE(
+        absl::IsResourceExhausted(files.add({without_descriptors}, options, 1000).at(0).status()));
+    EXPECT_EQ(add(4)->shortfall, "");
+}
+
 TEST_F(SetAsideFilesTest, APowerLossLeavesAllOrNothingAndAllOnceItIsReported) {
     for (uint64_t steps = 0;; ++steps) {
         io::MemoryDisk target;

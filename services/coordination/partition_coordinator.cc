@@ -5,6 +5,7 @@
 
 #include "common/base/check.h"
 #include "spdlog/spdlog.h"
+#include "storage/read_errors.h"
 
 namespace coordination {
 
@@ -236,7 +237,9 @@ void PartitionCoordinator::on_read(std::unique_ptr<ReplayBuffer> buffer,
     // If the leader or the log start offset has changed meanwhile, the range that was read may have
     // been truncated and overwritten.
     if (log_->epoch() != read_epoch || log_->start() > replayed_.next) return step();
-    if (!extent.ok()) return on_load_error(base::message(extent.status()), true);
+    if (!extent.ok())
+        return on_load_error(base::message(extent.status()),
+                             !storage::is_temporary(extent.status()));
     replayed_.next = next;
     replayed_.epoch = extent->epoch;
     replayed_.bytes += extent->bytes;
