@@ -5,6 +5,7 @@
 #include "common/kafka/records/compression.h"
 #include "common/kafka/records/records.h"
 #include "storage/partition_log.h"
+#include "storage/read_ahead.h"
 
 namespace storage {
 
@@ -113,9 +114,15 @@ void PartitionLog::plan_read(base::Offset from, uint32_t max_bytes, ReadAhead& t
     uint64_t left = max_bytes;
     size_t i = segment_of(from);
     const size_t last = std::min(i + max_segments_per_read, segments_.size());
-    do {
-        left = segments_[i]->plan_read(from, left, to);
-    } while (left > 0 && ++i < last);
+    left = segments_[i]->plan_read(from, left, to);
+    // If the first segment could not tell its share, the read may end anywhere within the rest.
+    const bool is_end_unknown = left == max_bytes;
+    while (left > 0 && ++i < last) {
+        const Segment& segment = *segments_[i];
+        if (is_end_unknown && segment.bytes() > 0)
+            to.add_if_missing(segment.file(), 0, std::min(left, segment.bytes()));
+        left = segment.plan_read(from, left, to);
+    }
 }
 
 NextRecord PartitionLog::find_record(base::Offset from, base::Offset limit) const {
