@@ -252,7 +252,7 @@ void Connection::run(Pipeline<Response>::Slot ticket, Held held, io::MemoryHold 
     const auto slot =
         std::make_shared<Slot>(shared_from_this(), ticket, *request.api, limited ? call : nullptr);
     if (key == kafka::ApiKey::produce) slot->begin_produce(call->frame);
-    else if (is_repeatable(key))
+    else if (is_repeatable(key) && !relay_)  // a relay's parts need the same memory
         slot->allow_repeat(call->frame, request, std::move(response_memory));
     if (key == kafka::ApiKey::fetch)
         fetches_by_quota_ = has_quota(*call, rights::Quota::consumer_byte_rate);
@@ -323,10 +323,14 @@ void Connection::write() {
 bool Connection::is_response_overdue() {
     if (writing_.empty()) return false;
     writing_delay_.tick();
-    if (!services_.memory.responses.contended()) return false;
-    if (!relay_ && blocking_responses_ == 0) return false;
+    constexpr size_t max_own_bytes = 64 << 10;  // what any connection may cost
+    const Memory& memory = services_.memory;
+    const bool blocks_responses =
+        memory.responses.contended() && (relay_ || blocking_responses_ > 0);
+    const bool blocks_pipelines = memory.pipelines.is_full() && response_bytes_ > max_own_bytes;
+    if (!blocks_responses && !blocks_pipelines) return false;
     size_t bytes = 0;
-    for (const auto& response : writing_) bytes += response.memory_bytes;
+    for (const auto& response : writing_) bytes += response.memory_bytes + response.file_bytes;
     return writing_delay_.exceeds(response_limit, bytes);
 }
 
@@ -396,7 +400,10 @@ void Connection::close(const std::string& why) {
     if (login_) login_->stop();
     if (close_hook_->run) close_hook_->run();
     stream_->close();
-    frames_.drop();  // requests in progress keep this object alive
+    // Requests in progress keep this object alive.
+    frames_.drop();
+    writing_.clear();
+    pipeline_ = {};
     // Deferred, because the caller may be running inside this connection.
     local_.shard.post([self = shared_from_this()] { self->closed_(); });
 }

@@ -69,6 +69,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     struct Response {
         std::vector<io::Piece> pieces;
         size_t memory_bytes = 0;
+        size_t file_bytes = 0;
         io::MemoryHold hold = {};
         bool blocks_others = false;  // other responses may have to wait for its memory
     };

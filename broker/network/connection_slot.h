@@ -37,8 +37,10 @@ class Connection::Slot : public Responder {
             const size_t to = frame.splices[i].position;
             if (to > from) out.pieces.emplace_back(whole.part(from, to - from));
             from = to;
-            for (auto& f : files[i])
+            for (auto& f : files[i]) {
+                out.file_bytes += f.size;
                 out.pieces.emplace_back(io::FileRange{std::move(f.file), f.position, f.size});
+            }
         }
         if (from < whole.size()) out.pieces.emplace_back(whole.part(from, whole.size() - from));
         finish(std::move(out));
