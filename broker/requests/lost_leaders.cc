@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/base/contains.h"
+
 namespace broker {
 
 namespace {
@@ -17,12 +19,18 @@ constexpr int kTurns = 4;
 /// only those who were answered before the controller knew are misled.
 constexpr base::InstantMs kJustToldMs = 1000;
 
+/// A broker with many partitions is fenced in steps, so it may have left the ISR of one that it led
+/// a moment ago.
+bool may_have_led(base::BrokerId id, const metadata::Partition& p) {
+    return p.leader == id || (base::contains(p.replicas, id) && !base::contains(p.isr, id));
+}
+
 std::shared_ptr<const std::set<base::TopicId>> topics_led_by(const metadata::Image& image,
                                                              base::BrokerId leader) {
     auto topics = std::make_shared<std::set<base::TopicId>>();
     for (const auto& [name, topic] : image.topics())
         if (std::ranges::any_of(topic->partitions,
-                                [&](const auto& p) { return p->leader == leader; }))
+                                [&](const auto& p) { return may_have_led(leader, *p); }))
             topics->insert(topic->id);
     return topics;
 }

@@ -26,6 +26,15 @@ metadata::ImagePtr brokers(const std::map<int, BrokerState>& states) {
         b.in_controlled_shutdown = state == BrokerState::stopping;
         EXPECT_TRUE(delta.replay(metadata::broker_record(b)).ok());
     }
+    // Broker 1 has left the ISR of the first topic, and has no replica of the second.
+    for (const auto& [id, other] : {std::pair(base::TopicId{1, 1}, 1), {base::TopicId{1, 2}, 2}}) {
+        metadata::Partition p;
+        p.replicas = {BrokerId{other}, BrokerId{0}};
+        p.isr = {BrokerId{0}};
+        p.leader = BrokerId{0};
+        EXPECT_TRUE(delta.replay(metadata::topic_record(std::to_string(other), id)).ok());
+        EXPECT_TRUE(delta.replay(metadata::partition_record(id, p)).ok());
+    }
     return delta.apply({1, 1});
 }
 
@@ -83,7 +92,7 @@ TEST_F(LostLeadersTest, WhoHangsIsForgottenByAllWhoWereSentThere) {
     ASSERT_EQ(ended.size(), 1);
     EXPECT_EQ(ended[0].id, BrokerId{1});
     EXPECT_LE(ended[0].named_since, 0);
-    EXPECT_NE(ended[0].topics, nullptr);
+    EXPECT_THAT(ended[0].topics, testing::Pointee(ElementsAre(base::TopicId{1, 1})));
 }
 
 TEST_F(LostLeadersTest, WhoIsGoneMisleadsOnlyThoseWhoWereToldLast) {

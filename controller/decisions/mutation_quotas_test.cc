@@ -68,6 +68,12 @@ TEST_F(MutationQuotaTest, RejectsTopicsOverTheQuota) {
     EXPECT_THAT(errors(create({"c"}, 8).topics), ElementsAre(ErrorCode::none));
 }
 
+TEST_F(MutationQuotaTest, RejectedTopicsCountTowardsTheLimitOfARequest) {
+    create({"a"}, 100);
+    EXPECT_THAT(errors(create({"b", "c"}, kMostPartitionsInOneRequest).topics),
+                ElementsAre(exceeded, ErrorCode::policy_violation));
+}
+
 TEST_F(MutationQuotaTest, ThrottlesOlderVersionsInsteadOfRejecting) {
     const auto response = create({"a", "b", "c"}, 8, 5);
     EXPECT_THAT(errors(response.topics),

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/base/utf8.h"
+#include "common/metadata/image.h"
 
 namespace controller {
 
@@ -36,8 +37,7 @@ std::optional<std::string> refused_name(std::string_view name) {
 }
 
 bool collide(std::string_view a, std::string_view b) {
-    return std::ranges::equal(
-        a, b, [](char x, char y) { return (x == '.' ? '_' : x) == (y == '.' ? '_' : y); });
+    return a.size() == b.size() && metadata::collision_key(a) == metadata::collision_key(b);
 }
 
 }  // namespace controller

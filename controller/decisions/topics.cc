@@ -170,13 +170,13 @@ kafka::Outcome<Planned> plan(const State& state, const CreatableTopic& topic,
     if (auto e = refused_topic_name(state, topic.name)) return *e;
     if (const auto other = others.find(metadata::collision_key(topic.name)); other != others.end())
         return collision(topic.name, other->second);
-    auto replicas = replicas_of(state, topic, partitions_left, placement, start);
-    if (!replicas) return replicas.error();
     auto configs = configs_of(topic);
     if (!configs) return configs.error();
     if (auto e = registry_creation_error(state.image, *configs)) return *e;
     if (auto e = schema_validation_error(state.image, *configs)) return *e;
     if (auto e = tiering_error(state, topic.name, *configs)) return *e;
+    auto replicas = replicas_of(state, topic, partitions_left, placement, start);
+    if (!replicas) return replicas.error();
     return Planned{*std::move(replicas), *std::move(configs)};
 }
 
@@ -237,13 +237,13 @@ Decision<kafka::CreateTopicsResponse> create_topics(const State& state,
             continue;
         }
         auto planned = plan(state, topic, created, partitions_left, placement, start + i);
+        if (planned) partitions_left -= planned->replicas.size();
         if (planned && admit && !admit(planned->replicas.size())) planned = quota_exceeded();
         if (!planned) {
             d.response.topics.push_back(failed(topic.name, planned.error()));
             continue;
         }
         created.emplace(metadata::collision_key(topic.name), topic.name);
-        partitions_left -= planned->replicas.size();
         TopicResult result;
         result.name = topic.name;
         result.error_message.reset();
@@ -380,13 +380,13 @@ Decision<kafka::CreatePartitionsResponse> create_partitions(
                      : topic && metadata::is_read_only_copy(*topic) && !by_link
                          ? Error{ErrorCode::policy_violation, metadata::read_only_message(*topic)}
                          : growth(state, wanted, topic.get(), partitions_left, placement, start);
+        if (grown) partitions_left -= grown->size();
         if (grown && admit && !admit(grown->size())) grown = quota_exceeded();
         if (!grown) {
             row.error_code = grown.error().code;
             row.error_message = grown.error().message;
             continue;
         }
-        partitions_left -= grown->size();
         if (request.validate_only) continue;
         size_t index = topic->partitions.size();
         for (auto& replicas : *grown)

@@ -16,8 +16,8 @@ namespace controller {
 /// Partitions that one request may create at most; beyond, 44.
 constexpr size_t kMostPartitionsInOneRequest = 10'000;
 
-/// Called for each valid topic of a request with the partitions to create or delete, before any
-/// work is done for it. If it returns false, the topic is rejected with 89. Null admits all.
+/// Called for each valid topic of a request with the partitions to create or delete, before its
+/// records are made. If it returns false, the topic is rejected with 89. Null admits all.
 using AdmitMutations = std::function<bool(size_t partitions)>;
 
 /// Name rules, and no topic that this one could be taken for.

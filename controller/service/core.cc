@@ -319,24 +319,30 @@ void Service::Core::fence(const Sessions::Broker& broker, Failover::Reason reaso
                      ? "connection refused"
                      : fmt::format("session expired, no heartbeat for {} ms", silent_ms),
         .steps_left = head_->replica_counts(broker.id).replicas / kPartitionsPerFencingStep};
-    continue_fencing(broker.id);
+    if (fencings_.size() == 1) continue_fencing(broker.id);
 }
 
+/// One broker at a time, or two that are gone would pass their leaderships back and forth.
 void Service::Core::continue_fencing(base::BrokerId id) {
     auto entry = fencings_.extract(id);
-    if (!entry || stale_epoch(state(), id, entry.mapped().broker.epoch)) return;
+    if (!entry) return;
     Fencing& fencing = entry.mapped();
-    Records step = fencing.steps_left-- > 0 ? prepare_fencing(state(), id) : Records();
+    const bool is_stale = stale_epoch(state(), id, fencing.broker.epoch).has_value();
+    Records step = !is_stale && fencing.steps_left-- > 0 ? prepare_fencing(state(), id) : Records();
+    if (!step.empty() || !fencings_.empty())
+        home_.post([self = shared_from_this(), next = step.empty()
+                                                          ? fencings_.begin()->first
+                                                          : id] { self->continue_fencing(next); });
+    if (is_stale) return;
     if (step.empty())
         return take(
-            fence_broker(state(), id, fencing.broker.epoch)->records,
+            std::move(fence_broker(state(), id, fencing.broker.epoch)->records),
             [this, leaderships = fencing.leaderships](const Error& error, int64_t) {
                 if (leaderships && error.code == ErrorCode::none) moved(*leaderships);
             },
             std::move(fencing.cause));
     auto cause = fmt::format("broker {} is being fenced: {}", id.value, fencing.cause);
     fencings_.insert(std::move(entry));
-    home_.post([self = shared_from_this(), id] { self->continue_fencing(id); });
     take(
         std::move(step), [](const Error&, int64_t) {}, std::move(cause));
 }
