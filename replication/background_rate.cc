@@ -75,7 +75,9 @@ int64_t BackgroundRate::tolerated_mean_us(int64_t usual_us, int64_t produces) co
 /// any short spike.
 bool BackgroundRate::is_noise(int64_t mean_us) const {
     if (slow_intervals_ > kMaxNoiseIntervals) return false;
-    return work_ == Work::repair || mean_us <= baseline_us(kNoisePercentile);
+    if (work_ == Work::repair) return true;
+    // If half of the samples are that slow, they are no spikes, but date from a heavier load.
+    return mean_us <= baseline_us(kNoisePercentile) && mean_us > baseline_us(50);
 }
 
 void BackgroundRate::add_baseline_sample(int64_t mean_us) {

@@ -57,8 +57,9 @@ void Replica::judge_pace(const Leader& leader, Peer& peer, InstantMs now) const 
         std::max(peer.pace.max_peer_delay(), peer.pace.recent_peer_delay());
     const InstantMs limit_ms =
         std::max(options_.slow_for_ms, peer.in_isr ? min_peer_delays * peer_delay_ms : 0);
-    if (is_judged && peer.pace.late_for(options_.slow_ms, now) >= limit_ms) {
-        if (!stays_for_its_rack(leader, peer, now)) peer.probation.restart(options_.probation, now);
+    if (is_judged && peer.pace.late_for(options_.slow_ms, now) >= limit_ms &&
+        !stays_for_its_rack(leader, peer, now)) {
+        peer.probation.restart(options_.probation, now);
         peer.pace = {};
     }
     peer.probation.expire(now);
