@@ -138,6 +138,13 @@ base::Status verify(const std::string& directory, uint64_t synced) {
                            " only. Nothing was changed");
 }
 
+/// The first key after all those with this prefix. Empty if there is none.
+std::string end_of_prefix(std::string_view prefix) {
+    std::string end(prefix.substr(0, prefix.find_last_not_of('\xff') + 1));
+    if (!end.empty()) end.back() = static_cast<char>(static_cast<uint8_t>(end.back()) + 1);
+    return end;
+}
+
 class RocksStore : public Store {
   public:
     RocksStore(std::string directory, OnFailure on_failure)
@@ -179,9 +186,13 @@ class RocksStore : public Store {
     base::Status scan(std::string_view prefix,
                       const std::function<bool(std::string_view key, std::string_view value)>& row)
         const override {
-        std::unique_ptr<rocksdb::Iterator> at(db_->NewIterator({}));
+        // Without a bound, each scan would pass all the deleted rows that follow its prefix.
+        const std::string end = end_of_prefix(prefix);
+        const rocksdb::Slice bound(end);
+        rocksdb::ReadOptions bounded;
+        if (!end.empty()) bounded.iterate_upper_bound = &bound;
+        std::unique_ptr<rocksdb::Iterator> at(db_->NewIterator(bounded));
         for (at->Seek(slice_of(prefix)); at->Valid(); at->Next()) {
-            if (!at->key().starts_with(slice_of(prefix))) break;
             if (!row({at->key().data(), at->key().size()},
                      {at->value().data(), at->value().size()}))
                 break;

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <gmock/gmock.h>
+#include <rocksdb/perf_context.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -92,6 +93,22 @@ TEST_F(RocksStoreTest, IsThereAfterAClose) {
         ASSERT_TRUE((*store)->write(batch, Durability::buffered).ok());
         for (int k = 0; k <= i; ++k) EXPECT_TRUE((*store)->get(std::to_string(k))->has_value());
     }
+}
+
+TEST_F(RocksStoreTest, AScanDoesNotPassTheDeletedRowsAfterItsPrefix) {
+    const auto store = open_rocks_store(directory_).value();
+    WriteBatch batch;
+    batch.put("a\xff/1", "x");
+    for (int i = 0; i < 100; ++i) batch.remove("b/" + std::to_string(i));
+    ASSERT_TRUE(store->write(batch, Durability::buffered).ok());
+    rocksdb::SetPerfLevel(rocksdb::PerfLevel::kEnableCount);
+    rocksdb::get_perf_context()->Reset();
+    int rows = 0;
+    ASSERT_TRUE(store->scan("a\xff", [&](auto, auto) { return ++rows > 0; }).ok());
+    EXPECT_EQ(rows, 1);
+    EXPECT_EQ(rocksdb::get_perf_context()->internal_delete_skipped_count, 0u);
+    ASSERT_TRUE(store->scan("b", [](auto, auto) { return true; }).ok());
+    EXPECT_EQ(rocksdb::get_perf_context()->internal_delete_skipped_count, 100u);
 }
 
 TEST_F(RocksStoreTest, OpensOnce) {
