@@ -149,10 +149,11 @@ def controller(nodes: Moldau, scale: int, record: Record) -> None:
         began = time.monotonic()
         yield
         seconds = time.monotonic() - began
+        largest = max(usage.memory_bytes(nodes.pid(node), "VmRSS") for node in nodes.processes)
         record(label, {"s": seconds, "controller's turn ms": 1000 * highest(nodes, TURN_METRIC),
                        "shard's turn ms": 1000 * highest(nodes, "moldau_longest_turn_cpu_seconds"),
                        "controller epoch": max(nodes.client(node).quorum()[1] for node in nodes.processes),
-                       "largest node MB": max(usage.memory_bytes(nodes.pid(n), "VmRSS") for n in nodes.processes) / 1e6})
+                       "largest node MB": largest / 1e6})
 
     def await_in_sync(via: int, replicas: int) -> None:
         def is_done() -> bool:

@@ -91,7 +91,8 @@ std::vector<Option> identity() {
         int64("background.io.min.bytes.per.second", int64_t{4} << 20,
               "Bytes per second that a broker's background work may always use in total: sending "
               "to replicas that catch up or move, moves between log directories, compaction and "
-              "the scrub. It uses more as long as produces don't become slower.")
+              "the scrub. It uses more as long as produces don't become slower. Replicas that "
+              "return to an ISR may always use four times as much.")
             .between(int64_t{1} << 20, int64_t{1} << 40)
             .in(cluster)
             .own(),
@@ -224,7 +225,8 @@ std::vector<Option> network() {
             .at_least(1)
             .own(),
         int32("max.connections", 10'000,
-              "Maximum number of open connections; capped at half of the open file limit.")
+              "Maximum number of open connections; capped at half of the open file limit. Under "
+              "a memory limit, the default is at most one for each 256 KiB.")
             .at_least(0)
             .in(cluster),
         int32("max.connections.per.ip", 10'000,
@@ -245,7 +247,9 @@ std::vector<Option> network() {
             "Memory for client requests that are being received or processed. A request above 16 "
             "KiB waits until all of it fits. If it stalls for 5 s while others wait (plus 1 s for "
             "each 16 MiB still to come), its connection is closed. Requests forwarded by other "
-            "brokers, and responses that aren't sent from files, may each use half as much.")
+            "brokers, responses that aren't sent from files, waiting fetches and others have "
+            "budgets in proportion, which add up to four times this. Under a memory limit, the "
+            "default is at most a sixteenth of it.")
             .at_least(1 << 20),
         int32("queued.max.requests", 500, "Maximum number of requests in flight on one connection.")
             .at_least(1)
@@ -503,7 +507,8 @@ std::vector<Option> compaction() {
             .in(cluster),
         int64("log.cleaner.dedupe.buffer.size", int64_t{56} << 20,
               "Maximum memory for the keys of the log that is being compacted, at 13 bytes per "
-              "key. A log with more new keys takes several passes.")
+              "key. A log with more new keys takes several passes. Under a memory limit, the "
+              "default is at most a sixteenth of it.")
             .in(cluster),
         float64("log.cleaner.io.max.bytes.per.second", "1.7976931348623157E308",
                 "Bytes per second that compaction reads and writes.")

@@ -46,7 +46,8 @@ std::vector<base::Option> bucket_options() {
             .own(),
         int64(bucket_cache_bytes, int64_t{256} << 20,
               "Memory for records that were downloaded from the bucket. Each shard gets an equal "
-              "part, and at least 32 MiB.")
+              "part, and at least 32 MiB. Under a memory limit, the default is at most an eighth "
+              "of it.")
             .at_least(0)
             .own(),
         int64(backup_interval_ms, 0,

@@ -51,7 +51,7 @@ class DirectCall {
         std::chrono::milliseconds keepalive_time{2000};
         std::chrono::milliseconds keepalive_timeout{2000};
         /// On a client: only TCP limits the server's bytes in flight, and its window follows the
-        /// bandwidth and the delay of the link. set_withholds_window() is of no use then.
+        /// bandwidth and the delay of the link. set_withholds_window() then has no effect.
         bool has_open_window = false;
     };
 
