@@ -17,7 +17,7 @@
 
 namespace storage {
 
-/// Of a log's stored snapshots. There is one for each segment, so the set must be compact.
+/// A log stores a snapshot for each segment, so the set of their offsets must be compact.
 using SnapshotOffsets = absl::btree_set<base::Offset>;
 
 /// With more producers than this, a snapshot's row only names a file that holds them.

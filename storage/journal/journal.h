@@ -168,7 +168,7 @@ class Journal final : public SharedSync {
     std::unique_ptr<io::AsyncWriter> async_writer_;  // null if the system has none
     bool in_flight_ = false;                         // `async_writer_` has the newest frame
     journal::Space space_;
-    /// Of each side, how many bytes from its start may be other than zero.
+    /// Each side has only zeros from this position on.
     std::array<uint64_t, 2> used_bytes_{};
     std::optional<size_t> wiping_side_;  // the other side, from its release to the next switch
     base::Status health_;
