@@ -23,8 +23,9 @@ partitions | transactions) exec /usr/bin/python3 -m bench.suite.run --only "$wan
 esac
 for module in broker.noisy_neighbor broker.scale broker.schemas broker.size clients.client \
     clients.client_failover clients.python_producer controller.controller \
-    groups.groups replication.failover replication.link replication.profile_leader replication.small_batches \
-    replication.slow_disk replication.tail security.security storage.bucket storage.compaction; do
+    groups.groups replication.distance replication.failover replication.link replication.profile_leader \
+    replication.small_batches replication.slow_disk replication.tail security.security storage.bucket \
+    storage.compaction; do
     [[ $wanted != "${module#*.}" ]] || exec /usr/bin/python3 -m "bench.$module" "$@"
 done
 if ((!ran)); then
