@@ -15,11 +15,19 @@ constexpr long kStallTimeoutSeconds = 20;
 constexpr int kMaxClientRetries = 3;
 constexpr base::Backoff kClientBackoff{50, 200};
 
-bool is_transient_status(int status) { return status == 500 || status == 502 || status == 503; }
+/// A timeout is not among these, as it has taken long enough.
+bool is_broken_connection(CURLcode code) {
+    return code == CURLE_COULDNT_CONNECT || code == CURLE_COULDNT_RESOLVE_HOST ||
+           code == CURLE_SSL_CONNECT_ERROR || code == CURLE_SEND_ERROR ||
+           code == CURLE_SEND_FAIL_REWIND || code == CURLE_RECV_ERROR ||
+           code == CURLE_GOT_NOTHING || code == CURLE_PARTIAL_FILE ||
+           code == CURLE_WEIRD_SERVER_REPLY;
+}
 
 }  // namespace
 
-Client::Client(io::tls::Material tls) : tls_(std::move(tls)) {
+Client::Client(io::tls::Material tls, IsTransient is_transient)
+    : tls_(std::move(tls)), is_transient_(is_transient) {
     CHECK(multi_ != nullptr);
     curl_multi_setopt(multi_.get(), CURLMOPT_MAX_TOTAL_CONNECTIONS, kMaxClientConnections);
     curl_multi_setopt(multi_.get(), CURLMOPT_MAXCONNECTS, kMaxClientConnections);
@@ -85,10 +93,13 @@ int64_t Client::start_retries() {
 
 void Client::finish(CURL* curl, CURLcode code) {
     curl_multi_remove_handle(multi_.get(), curl);
-    if (Call& call = running_.at(curl); code == CURLE_OK && call.retries < kMaxClientRetries &&
-                                        is_transient_status(call.transfer->status())) {
-        call.transfer->discard_response();
-        retries_.emplace(io::monotonic_clock() + kClientBackoff.delay_ms(call.retries++), curl);
+    Transfer& transfer = *running_.at(curl).transfer;
+    const bool may_succeed = code == CURLE_OK
+                                 ? is_transient_(transfer.status(), transfer.response_body())
+                                 : is_broken_connection(code);
+    if (int& retries = running_.at(curl).retries; may_succeed && retries < kMaxClientRetries) {
+        transfer.discard_response();
+        retries_.emplace(io::monotonic_clock() + kClientBackoff.delay_ms(retries++), curl);
         return;
     }
     Call call = std::move(running_.extract(curl).mapped());

@@ -17,11 +17,15 @@ class Client {
     /// Runs on the client's thread, and must not block.
     using Done = base::Function<void(ClientResponse)>;
 
-    explicit Client(io::tls::Material);
+    /// Whether the same request may get a better response at once.
+    using IsTransient = bool (*)(int status, base::View body);
+
+    Client(io::tls::Material, IsTransient);
     ~Client() { stop(); }
 
     /// Besides its timeout, a request fails if nothing is transferred for 20 s. It must be
-    /// idempotent: after HTTP 500, 502 or 503 it is retried up to three times.
+    /// idempotent: after a transient response or a broken connection it is retried up to three
+    /// times.
     void send(ClientRequest, Done);
     /// Cancels all requests, also later ones. Blocks; not from a shard.
     void stop();
@@ -41,6 +45,7 @@ class Client {
     void finish(CURL*, CURLcode);
 
     const io::tls::Material tls_;
+    const IsTransient is_transient_;
     const std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_{curl_multi_init(),
                                                                        &curl_multi_cleanup};
     std::map<CURL*, Call> running_;                  // on the client's thread

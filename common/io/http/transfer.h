@@ -47,6 +47,7 @@ class Transfer {
     ClientResponse finish(CURLcode);
     /// The HTTP status of the response; 0 if there is none.
     int status() const;
+    base::View response_body() const { return response_body_; }
     /// Instead of finish(), to send the same request again.
     void discard_response() { response_body_.clear(); }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/text_file.h"
 #include "common/io/http/transfer.h"
+#include "common/io/object/location.h"
 #include "common/io/object/xml.h"
 #include "spdlog/spdlog.h"
 
@@ -19,16 +20,6 @@ constexpr base::InstantMs kCredentialsRetryMs = 2000;
 constexpr base::InstantMs kCredentialsFileIntervalMs = 10'000;
 constexpr base::InstantMs kMinuteMs = 60'000;
 constexpr base::InstantMs kNoExpiryMs = INT64_MAX / 2;
-
-/// They become parts of a header.
-base::Result<Credentials> checked(Credentials credentials, const std::string& source) {
-    if (credentials.access_key_id.empty() || credentials.secret_access_key.empty())
-        return base::invalid(source + " must have AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-    const auto is_visible = [](char c) { return absl::ascii_isgraph(static_cast<uint8_t>(c)); };
-    if (!std::ranges::all_of(credentials.access_key_id + credentials.session_token, is_visible))
-        return base::invalid(source + " has a key id or a token with blanks or line breaks");
-    return credentials;
-}
 
 std::string_view unquoted(std::string_view value) {
     const bool is_quoted = value.size() >= 2 && value.front() == value.back() &&
@@ -97,6 +88,15 @@ struct WebIdentity {
 
 }  // namespace
 
+base::Result<Credentials> checked(Credentials credentials, const std::string& source) {
+    if (credentials.access_key_id.empty() || credentials.secret_access_key.empty())
+        return base::invalid(source + " must have AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+    const auto is_visible = [](char c) { return absl::ascii_isgraph(static_cast<uint8_t>(c)); };
+    if (!std::ranges::all_of(credentials.access_key_id + credentials.session_token, is_visible))
+        return base::invalid(source + " has a key id or a token with blanks or line breaks");
+    return credentials;
+}
+
 std::unique_ptr<CredentialSource> CredentialSource::of(Renew renew) {
     return std::unique_ptr<CredentialSource>(new CredentialSource(std::move(renew)));
 }
@@ -106,7 +106,7 @@ base::Result<std::unique_ptr<CredentialSource>> CredentialSource::from_file(
     if (path.empty())
         return base::invalid(
             "an S3 bucket needs credentials: set bucket.credentials.file, or bucket.credentials to "
-            "environment or web-identity");
+            "another source");
     RETURN_IF_ERROR(read_credentials(path).status());
     return of([path](const std::atomic<bool>&) -> base::Result<Lease> {
         ASSIGN_OR_RETURN(auto credentials, read_credentials(path));
@@ -134,7 +134,8 @@ base::Result<std::unique_ptr<CredentialSource>> CredentialSource::from_web_ident
         return base::invalid(
             "with bucket.credentials=web-identity, the environment must have AWS_ROLE_ARN and "
             "AWS_WEB_IDENTITY_TOKEN_FILE");
-    if (identity.endpoint.empty()) identity.endpoint = "https://sts." + region + ".amazonaws.com";
+    if (identity.endpoint.empty())
+        identity.endpoint = "https://sts." + region + "." + amazon_domain(region);
     return of([identity =
                    std::move(identity)](const std::atomic<bool>& cancelled) -> base::Result<Lease> {
         ASSIGN_OR_RETURN(auto credentials, identity.assume_role(cancelled));

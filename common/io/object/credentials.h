@@ -20,6 +20,16 @@ struct Credentials {
     bool operator==(const Credentials&) const = default;
 };
 
+/// Credentials, and for how long they are good.
+struct Lease {
+    Credentials credentials;
+    base::InstantMs renew_after_ms = 0;
+    base::InstantMs expire_after_ms = 0;
+};
+
+/// Returns them if they are complete, and can be parts of a header. `source` begins the error.
+base::Result<Credentials> checked(Credentials, const std::string& source);
+
 /// The credentials of the one source that was chosen. Callable from any thread.
 class CredentialSource {
   public:
@@ -31,6 +41,11 @@ class CredentialSource {
     static base::Result<std::unique_ptr<CredentialSource>> from_environment(const Environment&);
     static base::Result<std::unique_ptr<CredentialSource>> from_web_identity(
         const Environment&, const std::string& region, tls::Material);
+    /// For the role of an ECS task, or of EKS Pod Identity.
+    static base::Result<std::unique_ptr<CredentialSource>> from_container(const Environment&,
+                                                                          tls::Material);
+    /// For the role of an EC2 instance, by IMDSv2.
+    static std::unique_ptr<CredentialSource> from_instance(const Environment&);
 
     /// Blocks while they are renewed. If that fails, the previous ones are used until they expire.
     base::Result<Credentials> get(base::InstantMs now);
@@ -38,11 +53,6 @@ class CredentialSource {
     void cancel() { cancelled_ = true; }
 
   private:
-    struct Lease {
-        Credentials credentials;
-        base::InstantMs renew_after_ms = 0;
-        base::InstantMs expire_after_ms = 0;
-    };
     using Renew = base::Function<base::Result<Lease>(const std::atomic<bool>& cancelled)>;
 
     explicit CredentialSource(Renew renew) : renew_(std::move(renew)) {}

@@ -46,6 +46,19 @@ TEST_F(CredentialsTest, NoOtherSourceIsTried) {
     EXPECT_FALSE(CredentialSource::from_web_identity(keys, "r", {}).ok());
     EXPECT_FALSE(CredentialSource::from_environment(environment_of({})).ok());
     EXPECT_FALSE(CredentialSource::from_file("").ok());
+    EXPECT_FALSE(CredentialSource::from_container(keys, {}).ok());
+}
+
+TEST_F(CredentialsTest, AContainersTokenIsSentInPlainTextOnlyToALocalAgent) {
+    const auto is_accepted = [](const char* url) {
+        const auto environment = environment_of({{"AWS_CONTAINER_CREDENTIALS_FULL_URI", url}});
+        return CredentialSource::from_container(environment, {}).ok();
+    };
+    for (const char* url : {"http://127.0.0.1:80/a", "http://[::1]:80", "https://agent.invalid"})
+        EXPECT_TRUE(is_accepted(url)) << url;
+    for (const char* url : {"http://agent.invalid", "http://127.0.0.1.agent.invalid",
+                            "http://127.0.0.1:80@agent.invalid", "file:///etc/passwd"})
+        EXPECT_FALSE(is_accepted(url)) << url;
 }
 
 TEST_F(CredentialsTest, AWebIdentityIsRenewedEarlyWithTheCurrentToken) {

@@ -1,6 +1,7 @@
 #include "common/io/object/folder_store.h"
 
 #include <filesystem>
+#include <set>
 #include <utility>
 
 #include "absl/random/random.h"
@@ -36,8 +37,13 @@ class FolderStore final : public Store {
              Done<base::Result<base::Bytes>> done) override {
         run([this, key, range] { return read(key, range); }, std::move(done));
     }
-    void list(const std::string& folder, Done<base::Result<Keys>> done) override {
-        run([this, folder] { return keys_in(folder); }, std::move(done));
+    void list(const std::string& prefix, Done<base::Result<Keys>> done) override {
+        run([this, prefix] { return first_keys(prefix, "", SIZE_MAX); }, std::move(done));
+    }
+    void list_page(const std::string& prefix, const std::string& after,
+                   Done<base::Result<Keys>> done) override {
+        run([this, prefix, after] { return first_keys(prefix, after, max_page_keys); },
+            std::move(done));
     }
     void remove(const std::string& key, Done<base::Status> done) override {
         run([this, key] { return unlink(key); }, std::move(done));
@@ -115,16 +121,22 @@ class FolderStore final : public Store {
         return bytes;
     }
 
-    base::Result<Keys> keys_in(const std::string& folder) const {
-        Keys keys;
+    base::Result<Keys> first_keys(const std::string& prefix, const std::string& after,
+                                  size_t max_keys) const {
+        const fs::path folder = root_ / fs::path(prefix).parent_path();
+        std::set<std::string> keys;
         std::error_code error;
-        fs::recursive_directory_iterator entry(root_ / folder, error);
-        if (error == std::errc::no_such_file_or_directory) return keys;
-        for (; !error && entry != fs::recursive_directory_iterator(); entry.increment(error))
-            if (std::error_code gone; entry->is_regular_file(gone))
-                keys.push_back(entry->path().lexically_relative(root_));
-        RETURN_IF_ERROR(status_of(error, root_ / folder));
-        return keys;
+        fs::recursive_directory_iterator entry(folder, error);
+        if (error == std::errc::no_such_file_or_directory) return Keys();
+        for (; !error && entry != fs::recursive_directory_iterator(); entry.increment(error)) {
+            std::string key = entry->path().lexically_relative(root_);
+            if (std::error_code gone;
+                key.starts_with(prefix) && key > after && entry->is_regular_file(gone))
+                keys.insert(std::move(key));
+            if (keys.size() > max_keys) keys.erase(std::prev(keys.end()));
+        }
+        RETURN_IF_ERROR(status_of(error, folder));
+        return Keys(keys.begin(), keys.end());
     }
 
     /// Also removes the folders that become empty. A write that loses its folder to this fails.

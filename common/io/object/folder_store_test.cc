@@ -37,5 +37,14 @@ TEST_F(FolderStoreTest, AMissingRootIsAnOutageAndNotAnEmptyStore) {
     EXPECT_FALSE(std::filesystem::exists(root));
 }
 
+TEST_F(FolderStoreTest, KeysAreListedByPrefixAndFromAKeyOn) {
+    for (const char* key : {"a/1-x", "a/1-y", "a/2-x", "b/1-x"})
+        ASSERT_EQ(put(key, ""), base::ok());
+    EXPECT_THAT(*list("a/1-"), testing::ElementsAre("a/1-x", "a/1-y"));
+    const auto page = wait_for<base::Result<Store::Keys>>(
+        [&](auto done) { store->list_page("a/", "a/1-x", std::move(done)); });
+    EXPECT_THAT(*page, testing::ElementsAre("a/1-y", "a/2-x"));
+}
+
 }  // namespace
 }  // namespace io::object

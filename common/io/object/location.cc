@@ -22,13 +22,14 @@ bool has_only(std::string_view text, std::string_view punctuation) {
 }
 
 /// Never quotes the endpoint, which may have a password in it.
-base::Status set_endpoint(S3Location& location, std::string_view endpoint) {
+base::Status set_endpoint(S3Location& location, std::string_view endpoint,
+                          const std::string& subdomain) {
     while (endpoint.ends_with('/')) endpoint.remove_suffix(1);
     for (const std::string_view scheme : {"https://", "http://"}) {
         if (!endpoint.starts_with(scheme) || !has_only(endpoint.substr(scheme.size()), "-._:[]"))
             continue;
-        location.origin = endpoint;
-        location.host = endpoint.substr(scheme.size());
+        location.host = subdomain + std::string(endpoint.substr(scheme.size()));
+        location.origin = std::string(scheme) + location.host;
         return base::ok();
     }
     return base::invalid(
@@ -38,7 +39,7 @@ base::Status set_endpoint(S3Location& location, std::string_view endpoint) {
 }  // namespace
 
 base::Result<S3Location> s3_location(std::string_view url, std::string_view endpoint,
-                                     std::string_view region) {
+                                     std::string_view region, Addressing addressing) {
     const std::vector<std::string> parts = absl::StrSplit(
         std::string(url.substr(std::string_view("s3://").size())), '/', absl::SkipEmpty());
     if (parts.empty() || !has_only(parts.front(), "-._"))
@@ -54,11 +55,13 @@ base::Result<S3Location> s3_location(std::string_view url, std::string_view endp
     }
     const std::string& bucket = parts.front();
     // Amazon's certificates don't cover a bucket's name that has dots.
-    const bool is_in_host = endpoint.empty() && !absl::StrContains(bucket, '.');
+    const bool is_in_host = addressing == Addressing::automatic
+                                ? endpoint.empty() && !absl::StrContains(bucket, '.')
+                                : addressing == Addressing::virtual_host;
     if (!is_in_host) out.bucket_path = "/" + bucket;
-    const std::string amazon = absl::StrCat("https://", is_in_host ? bucket + "." : "", "s3.",
-                                            out.region, ".amazonaws.com");
-    RETURN_IF_ERROR(set_endpoint(out, endpoint.empty() ? amazon : endpoint));
+    const std::string amazon = absl::StrCat("https://s3.", out.region, ".", amazon_domain(region));
+    RETURN_IF_ERROR(
+        set_endpoint(out, endpoint.empty() ? amazon : endpoint, is_in_host ? bucket + "." : ""));
     return out;
 }
 

@@ -14,6 +14,13 @@ TEST(Location, OnlyAmazonHasTheBucketInTheHost) {
               (S3Location{"http://[::1]:9000", "[::1]:9000", "/b", "", "r"}));
 }
 
+TEST(Location, TheAddressingCanBeChosen) {
+    EXPECT_EQ(*s3_location("s3://b", "https://s3.example.com:9000", "r", Addressing::virtual_host),
+              (S3Location{"https://b.s3.example.com:9000", "b.s3.example.com:9000", "", "", "r"}));
+    EXPECT_EQ(s3_location("s3://b", "", "cn-north-1", Addressing::path)->host,
+              "s3.cn-north-1.amazonaws.com.cn");
+}
+
 TEST(Location, AMistakeNamesItsOptionButNoPassword) {
     const auto error = [](const char* url, const char* endpoint, const char* region = "r") {
         return base::message(s3_location(url, endpoint, region).status());

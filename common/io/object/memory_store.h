@@ -48,11 +48,11 @@ class MemoryStore final : public Store {
             return base::Bytes(part.begin(), part.end());
         });
     }
-    void list(const std::string& folder, Done<base::Result<Keys>> done) override {
-        submit("LIST", folder, std::move(done), [this, folder]() -> base::Result<Keys> {
+    void list(const std::string& prefix, Done<base::Result<Keys>> done) override {
+        submit("LIST", prefix, std::move(done), [this, prefix]() -> base::Result<Keys> {
             Keys keys;
             for (const auto& [key, body] : objects)
-                if (key.starts_with(folder)) keys.push_back(key);
+                if (key.starts_with(prefix)) keys.push_back(key);
             return keys;
         });
     }

@@ -2,11 +2,13 @@
 
 #include <openssl/evp.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "common/base/check.h"
 #include "common/io/http/client.h"
 #include "common/io/object/signature.h"
@@ -19,6 +21,23 @@ namespace {
 constexpr std::chrono::minutes kS3Timeout{5};
 constexpr size_t kMaxS3ErrorBytes = 64 << 10;
 constexpr size_t kMaxListingBytes = 8 << 20;
+constexpr size_t kMaxKeysInDeletion = 1000;
+constexpr size_t kMaxSingleDeletions = 32;
+
+/// The statuses and codes that the standard mode of Amazon's SDKs retries for S3, and the conflicts
+/// after which S3 asks for a retry.
+bool is_transient_response(int status, base::View body) {
+    constexpr std::array statuses{408, 429, 500, 502, 503, 504};
+    constexpr auto codes = std::to_array<std::string_view>(
+        {"BadDigest", "BandwidthLimitExceeded", "ConditionalRequestConflict",
+         "KMS.ThrottlingException", "LimitExceededException", "OperationAborted",
+         "PriorRequestNotComplete", "RequestLimitExceeded", "RequestThrottled",
+         "RequestThrottledException", "RequestTimeout", "RequestTimeoutException", "SlowDown",
+         "ThrottledException", "Throttling", "ThrottlingException", "TooManyRequestsException"});
+    if (status / 100 == 2 || status == 404) return false;
+    return std::ranges::count(statuses, status) > 0 ||
+           std::ranges::count(codes, Xml(body).first("Error/Code")) > 0;
+}
 
 std::string content_md5(base::View body) {
     std::array<unsigned char, 16> digest{};
@@ -33,9 +52,10 @@ std::string advice_for(const std::string& code) {
         return "; correct bucket.region";
     if (code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch")
         return "; check the credentials";
+    if (code == "InvalidObjectState") return "; restore the object from its archive";
     if (code == "AccessDenied")
         return "; the credentials must allow s3:ListBucket, s3:GetObject, s3:PutObject and "
-               "s3:DeleteObject";
+               "s3:DeleteObject, and the bucket's policy may demand bucket.sse";
     return "";
 }
 
@@ -61,16 +81,21 @@ base::Result<base::Bytes> body_of(http::ClientResponse response, const std::stri
 class S3Store final : public Store {
   public:
     S3Store(S3Location location, std::unique_ptr<CredentialSource> credentials, tls::Material tls,
-            Shards& threads)
+            Shards& threads, ServerEncryption encryption)
         : location_(std::move(location)),
+          encryption_(std::move(encryption)),
           credentials_(std::move(credentials)),
           threads_(threads),
-          client_(std::move(tls)) {}
+          client_(std::move(tls), is_transient_response) {}
 
     void put(const std::string& key, base::Bytes body, Put how, Done<base::Status> done) override {
         S3Request request = request_for("PUT", key);
         request.headers["content-type"] = "application/octet-stream";
         if (how == Put::if_absent) request.headers["if-none-match"] = "*";
+        if (!encryption_.algorithm.empty())
+            request.headers["x-amz-server-side-encryption"] = encryption_.algorithm;
+        if (!encryption_.kms_key_id.empty())
+            request.headers["x-amz-server-side-encryption-aws-kms-key-id"] = encryption_.kms_key_id;
         send(std::move(request), std::move(body), 0,
              [done = std::move(done)](const auto& response) mutable { done(response.status()); });
     }
@@ -89,11 +114,24 @@ class S3Store final : public Store {
              });
     }
 
-    void list(const std::string& folder, Done<base::Result<Keys>> done) override {
-        list_from({.method = "GET",
-                   .path = location_.bucket_path + "/",
-                   .query = {{"list-type", "2"}, {"prefix", location_.prefix + folder}}},
-                  {}, std::move(done));
+    void list(const std::string& prefix, Done<base::Result<Keys>> done) override {
+        list_from(listing_of(prefix), {}, std::move(done));
+    }
+
+    void list_page(const std::string& prefix, const std::string& after,
+                   Done<base::Result<Keys>> done) override {
+        S3Request request = listing_of(prefix);
+        if (!after.empty()) request.query["start-after"] = location_.prefix + after;
+        send(std::move(request), {}, kMaxListingBytes,
+             [this, after, done = std::move(done)](const base::Result<base::Bytes>& body) mutable {
+                 Keys keys;
+                 const auto status =
+                     body.ok() ? add_page(Xml(*body), keys).status() : body.status();
+                 if (!status.ok()) return done(status);
+                 std::erase_if(keys, [&](const std::string& key) { return key <= after; });
+                 std::ranges::sort(keys);
+                 done(std::move(keys));
+             });
     }
 
     void remove(const std::string& key, Done<base::Status> done) override {
@@ -101,6 +139,18 @@ class S3Store final : public Store {
              [done = std::move(done)](const auto& response) mutable {
                  done(absl::IsNotFound(response.status()) ? base::ok() : response.status());
              });
+    }
+
+    void remove_all(Keys keys, Done<base::Status> done) override {
+        if (keys.size() <= 1) return remove_each(std::move(keys), 1, std::move(done));
+        Keys batch(keys.end() - static_cast<ptrdiff_t>(std::min(keys.size(), kMaxKeysInDeletion)),
+                   keys.end());
+        keys.resize(keys.size() - batch.size());
+        remove_batch(std::move(batch), [this, rest = std::move(keys), done = std::move(done)](
+                                           const base::Status& status) mutable {
+            if (status.ok()) remove_all(std::move(rest), std::move(done));
+            else done(status);
+        });
     }
 
     void stop() override {
@@ -111,6 +161,36 @@ class S3Store final : public Store {
   private:
     S3Request request_for(const char* method, const std::string& key) const {
         return {.method = method, .path = location_.bucket_path + "/" + location_.prefix + key};
+    }
+
+    S3Request listing_of(const std::string& prefix) const {
+        return {.method = "GET",
+                .path = location_.bucket_path + "/",
+                .query = {{"list-type", "2"}, {"prefix", location_.prefix + prefix}}};
+    }
+
+    /// Not every store has DeleteObjects, so unless that confirms all keys, each gets a request.
+    void remove_batch(Keys keys, Done<base::Status> done) {
+        std::string text = "<Delete xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">";
+        for (const std::string& key : keys)
+            absl::StrAppend(&text, "<Object><Key>",
+                            absl::StrReplaceAll(location_.prefix + key,
+                                                {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}}),
+                            "</Key></Object>");
+        text += "</Delete>";
+        const base::View body = base::as_bytes(text);
+        send({.method = "POST",
+              .path = location_.bucket_path + "/",
+              .query = {{"delete", ""}},
+              .headers = {{"content-type", "application/xml"}}},
+             {body.begin(), body.end()}, kMaxListingBytes,
+             [this, keys = std::move(keys),
+              done = std::move(done)](const base::Result<base::Bytes>& result) mutable {
+                 if (result.ok() &&
+                     Xml(*result).all("DeleteResult/Deleted/Key").size() == keys.size())
+                     return done(base::ok());
+                 remove_each(std::move(keys), kMaxSingleDeletions, std::move(done));
+             });
     }
 
     void list_from(const S3Request& request, Keys keys, Done<base::Result<Keys>> done) {
@@ -170,6 +250,7 @@ class S3Store final : public Store {
     }
 
     const S3Location location_;
+    const ServerEncryption encryption_;
     const std::unique_ptr<CredentialSource> credentials_;
     Shards& threads_;
     http::Client client_;
@@ -178,9 +259,9 @@ class S3Store final : public Store {
 }  // namespace
 
 std::unique_ptr<Store> s3_store(S3Location location, std::unique_ptr<CredentialSource> credentials,
-                                tls::Material tls, Shards& threads) {
+                                tls::Material tls, Shards& threads, ServerEncryption encryption) {
     return std::make_unique<S3Store>(std::move(location), std::move(credentials), std::move(tls),
-                                     threads);
+                                     threads, std::move(encryption));
 }
 
 }  // namespace io::object

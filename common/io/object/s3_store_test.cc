@@ -47,6 +47,24 @@ TEST_F(S3StoreTest, TransientErrorsAreRetriedWithTheSameBody) {
     EXPECT_EQ(get("key").value_or(""), "value");
 }
 
+TEST_F(S3StoreTest, OnlyTheErrorsThatAmazonsSdksRetryAreRetried) {
+    const auto calls = std::make_shared<std::atomic<int>>();
+    connect([calls](const http::Request& request, http::Server::Reply reply) {
+        const std::string key = request.target.path.substr(std::string("/b/p/").size());
+        if (++*calls > 1) return reply({200, ""});
+        reply({std::stoi(key), "<Error><Code>" + key.substr(4) + "</Code></Error>"});
+    });
+    const auto is_retried = [&](const char* key) {
+        *calls = 0;
+        return put(key, "x").ok();
+    };
+    for (const char* key : {"429/-", "504/-", "400/RequestTimeout", "400/ThrottlingException",
+                            "409/ConditionalRequestConflict"})
+        EXPECT_TRUE(is_retried(key)) << key;
+    for (const char* key : {"400/InvalidArgument", "403/AccessDenied", "501/NotImplemented"})
+        EXPECT_FALSE(is_retried(key)) << key;
+}
+
 TEST_F(S3StoreTest, AShortRangeIsDamage) {
     connect([](const http::Request&, http::Server::Reply reply) { reply({206, "abc"}); });
     EXPECT_EQ(*get("key", Range{5, 3}), "abc");

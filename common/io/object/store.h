@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/bytes.h"
@@ -30,6 +31,7 @@ class Store {
     };
     /// Of an object that is read without a range.
     static constexpr size_t max_whole_object_bytes = size_t{64} << 20;
+    static constexpr size_t max_page_keys = 1000;
 
     virtual ~Store() = default;
 
@@ -38,12 +40,22 @@ class Store {
     /// kNotFound if there is no such object; kDataLoss if it ends within the range.
     virtual void get(const std::string& key, std::optional<Range>,
                      Done<base::Result<base::Bytes>>) = 0;
-    /// All keys in a folder, which ends with '/', and below it, in any order.
-    virtual void list(const std::string& folder, Done<base::Result<Keys>>) = 0;
+    /// All keys that begin with the prefix, in any order.
+    virtual void list(const std::string& prefix, Done<base::Result<Keys>>) = 0;
+    /// The first of those that sort after `after`, ascending: `max_page_keys` or fewer.
+    virtual void list_page(const std::string& prefix, const std::string& after,
+                           Done<base::Result<Keys>>);
     /// Succeeds if there is no such object.
     virtual void remove(const std::string& key, Done<base::Status>) = 0;
+    /// Stops at the first failure. Without keys, it may call back at once.
+    virtual void remove_all(Keys keys, Done<base::Status> done) {
+        remove_each(std::move(keys), 1, std::move(done));
+    }
     /// Fails the calls that wait for a server, and all later ones. Blocks; not from a shard.
     virtual void stop() {}
+
+  protected:
+    void remove_each(Keys, size_t max_calls_at_once, Done<base::Status>);
 };
 
 }  // namespace io::object
