@@ -5,6 +5,7 @@ moldau_embed(console_files broker::console
     console/page/groups.js console/page/icon.svg console/page/messages.js console/page/topics.js
     console/page/charts.js console/page/forms.js console/page/security.js console/page/status.js
     console/page/balance.js console/page/topic_stats.js console/page/schemas.js console/page/links.js
+    console/page/backups.js
     ${CMAKE_SOURCE_DIR}/common/base/theme/theme.css)
 
 moldau_library(broker
@@ -90,6 +91,8 @@ moldau_library(broker
         backup/backups.cc backup/home_cluster.cc backup/node_restore.cc backup/restore_plan.cc handlers/backups.cc
         network/broker_connections.cc
         exposure.cc memory_limit.cc settings.cc metrics/of_bucket.cc tiering/bucket_setup.cc tiering/tiers.cc
+        tiering/backup_source.cc tiering/bucket_check.cc tiering/open_store.cc backup/open_bucket.cc
+        backup/restore_progress.cc console/backups.cc
     APART ${console_files} network/request_limits.cc
     UNITS handlers network+requests+shard rpc
     COLD_UNITS backup+link+registry+tiering console+metrics+monitor handlers+network+rpc

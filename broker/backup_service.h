@@ -21,6 +21,8 @@ class BackupService {
     virtual void refresh(base::Function<void()> done) = 0;
     /// Starts, extends or ends a pause of compaction. False if there is none to extend.
     virtual bool change_pause(const kafka::CutBackupRequest&) = 0;
+    /// Whether such a pause lasts.
+    virtual bool is_paused() const = 0;
 };
 
 }  // namespace broker

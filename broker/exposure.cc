@@ -1,10 +1,14 @@
 #include "broker/exposure.h"
 
+#include <sys/stat.h>
+
+#include <algorithm>
 #include <filesystem>
 #include <string_view>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "common/config/bucket_options.h"
 #include "common/config/listener_options.h"
 #include "common/config/view.h"
 #include "common/io/host.h"
@@ -118,6 +122,14 @@ void check_registry_listener(const Settings& settings, Exposures& out) {
                        "set authorizer.class.name"});
 }
 
+void check_bucket_endpoint(const Settings& settings, Exposures& out) {
+    const config::ConfigView view(settings.static_configs);
+    if (view.broker_string(config::bucket_endpoint).starts_with("http://"))
+        out.push_back({"no-tls", config::bucket_endpoint,
+                       "requests to the bucket can be read and changed in transit",
+                       "use https:// in bucket.endpoint"});
+}
+
 }  // namespace
 
 std::vector<Exposure> find_exposures(const Settings& settings) {
@@ -128,7 +140,16 @@ std::vector<Exposure> find_exposures(const Settings& settings) {
     check_controller_listener(settings, out);
     check_http_listener(settings, out);
     check_registry_listener(settings, out);
+    check_bucket_endpoint(settings, out);
     return out;
+}
+
+void restrict_new_files(const Settings& settings) {
+    const auto has_logins = [](const auto& listener) {
+        return config::uses_sasl(listener.protocol);
+    };
+    if (settings.authorizer || std::ranges::any_of(settings.listeners, has_logins))
+        ::umask(::umask(0) | S_IRWXO);
 }
 
 std::vector<Exposure> find_readable_secrets(const config::Configs& configs) {
@@ -136,7 +157,8 @@ std::vector<Exposure> find_readable_secrets(const config::Configs& configs) {
     namespace fs = std::filesystem;
     for (const auto& [key, path] : configs) {
         if (!key.ends_with("ssl.keystore.location") && !key.ends_with("ssl.key.location") &&
-            key != "initial.users.file")
+            key != "initial.users.file" && key != config::bucket_key_file &&
+            key != config::bucket_credentials_file)
             continue;
         std::error_code error;
         const fs::perms mode = fs::status(path, error).permissions();

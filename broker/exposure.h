@@ -22,4 +22,8 @@ std::vector<Exposure> find_exposures(const Settings&);
 /// Checks the modes of the files that the configuration names, and so may block.
 std::vector<Exposure> find_readable_secrets(const config::Configs&);
 
+/// A node that restricts its clients must not leave records and SCRAM verifiers to every user of
+/// the machine. Before any thread starts, as the mask can only be read by changing it.
+void restrict_new_files(const Settings&);
+
 }  // namespace broker

@@ -47,7 +47,7 @@ moldau_library(cli
         cluster/offsets.cc cluster/overview.cc cluster/partition_leaders.cc cluster/position.cc cluster/restart.cc
         cluster/tokens.cc cluster/topics.cc cluster/transactions.cc cluster/user_dump.cc cluster/users.cc
         cluster/early_erasure.cc cluster/quotas.cc cluster/voters.cc
-        commands/backups/backup.cc commands/backups/restore.cc
+        commands/backups/backup.cc commands/backups/bucket.cc commands/backups/restore.cc
         commands/cluster/balance.cc commands/cluster/broker.cc commands/cluster/broker_alter.cc
         commands/cluster/broker_decommission.cc commands/cluster/broker_drain.cc commands/cluster/cluster.cc
         commands/cluster/cluster_features.cc commands/cluster/cluster_resize.cc commands/cluster/controller.cc

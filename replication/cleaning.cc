@@ -141,7 +141,7 @@ void Cleaning::scan() {
 Cleaning::ScanResult Cleaning::scan_shard(io::Shard& shard, const Delays& delays) {
     ScanResult out;
     const auto now = io::trusted_clock();
-    for (const auto& [id, dir, bytes, lag] : partitions_.usage(shard)) {
+    for (const auto& [id, dir, bytes, lag, tier] : partitions_.usage(shard)) {
         Partition* partition = partitions_.fenced(dir) ? nullptr : find_healthy(id);
         if (partition == nullptr) continue;
         storage::Log& log = partition->log();

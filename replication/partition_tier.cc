@@ -100,6 +100,14 @@ std::optional<PartitionTier::Figures> PartitionTier::figures() const {
                    .reads_fail = leader_->reader.is_failing()};
 }
 
+PartitionTier::Usage PartitionTier::usage() const {
+    if (!leader_ || tier_.manifest.empty()) return {};
+    const auto& manifest = leader_->archiver->manifest();
+    if (!manifest) return {.bytes = -1};
+    const tiering::Entry all = tiering::page_entry("", *manifest);
+    return {static_cast<int64_t>(all.bytes), all.lost_offsets};
+}
+
 // ----------------------------------------------------------------------------------------- reads
 
 bool PartitionTier::is_loaded(base::Offset offset) const {

@@ -32,6 +32,10 @@ class PartitionTier {
         bool writes_fail = false;
         bool reads_fail = false;
     };
+    struct Usage {
+        int64_t bytes = 0;         // in the bucket; -1: the manifest is not loaded
+        int64_t lost_offsets = 0;  // that a restore has given up
+    };
     /// As a timestamp to search for: the largest one.
     static constexpr base::TimestampMs max_timestamp = -3;
 
@@ -61,6 +65,8 @@ class PartitionTier {
     bool has_only(base::Offset) const;
     /// Nullopt unless this replica leads a partition that is or was tiered.
     std::optional<Figures> figures() const;
+    /// Zero unless this replica leads.
+    Usage usage() const;
 
     // For offsets that has_only() accepts. While the store is unavailable, nothing is ever loaded.
 

@@ -339,7 +339,8 @@ std::vector<Partitions::Usage> Partitions::usage(const io::Shard& shard) const {
         out.push_back({.id = id,
                        .log_dir = log_dir,
                        .bytes = partition ? partition->log().size_bytes() : 0,
-                       .lag = partition ? partition->replica().lag() : 0});
+                       .lag = partition ? partition->replica().lag() : 0,
+                       .tier = partition ? partition->tier().usage() : PartitionTier::Usage()});
     });
     return out;
 }

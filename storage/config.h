@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 
+#include "common/base/retention_pause.h"
 #include "storage/cleaner/plan.h"
 
 namespace storage {
@@ -21,6 +22,7 @@ struct LogConfig {
     cleaner::Config cleaning;
     bool message_timestamp_after_append = false;  // LogAppendTime
     int64_t producer_id_expiration_ms = 86'400'000;
+    base::RetentionPause retention_pause = {};
 
     bool operator==(const LogConfig&) const = default;
 };

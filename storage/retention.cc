@@ -46,6 +46,7 @@ Retention decide_retention(std::span<const SegmentFacts> segments, base::Offset 
              Retention::size);
     }
     if (config.cleanup_delete && config.retention_ms >= 0) {
+        now = config.retention_pause.clock(now, config.retention_ms);
         also(leading(
                  segments, limit,
                  [&](const SegmentFacts& s, bool) { return now - s.newest > config.retention_ms; }),

@@ -110,6 +110,7 @@ FOLDERS = [folder for folders in (*LAYERS, OUTSIDE) for folder in folders]
 # in, effects go out. That is what makes it simulable. Patterns are paths without the ending.
 PURE = [
     r"common/base/(backoff|fair_queue|lateness|pace|probation|protobuf|regex|regex_syntax|throttle|tier|time_limit)",
+    r"common/base/retention_pause",
     r"controller/(balancer|decisions)/\w+",
     r"controller/service/(access_events|authorization|denial|events|link_events|refusals)",
     r"controller/raft/\w+",

@@ -2,8 +2,8 @@
 
     ./dev bench bucket [--quick] [--only PART]... [--rounds N]
 
-The store is in memory, on loopback, and delays each request by 30 ms. As it stands for another machine, it runs at idle
-priority. Objects are encrypted.
+The store is in memory, on loopback, and delays each request by 30 ms unless a figure says otherwise. As it stands
+for another machine, it runs at idle priority. Objects are encrypted.
 """
 
 import argparse
@@ -17,21 +17,26 @@ import shutil
 import socket
 import sys
 import time
+import urllib.request
 from collections.abc import Callable, Iterator, Sequence
 
 from bench.common import arguments
 from bench.common.loads import TOPIC, Load
 from bench.common.report import markdown_table, spread
 from bench.common.results import progress
+from tests.harness import usage
 from tests.harness.children import spawn
 from tests.harness.command import OK, moldau
 from tests.harness.nodes import ALL, Moldau, healthy
 from tests.harness.paths import ROOT
 from tests.harness.waiting import until
+from tests.support import crowds
+from tests.support.batches import batch
+from tests.support.wire import Connection
 
 PORT, STORE_PORT, DELAY_MS = 22690, 22689, 30
 RECORD_BYTES, SEGMENT_BYTES = 1000, 32 << 20
-BLOCK_BYTES, PARALLEL_GETS = 4 << 20, 7  # a reader's own block, and those that it reads ahead
+BLOCK_BYTES, PARALLEL_GETS, FAR_DELAY_MS = 4 << 20, 24, 100  # as many blocks as a shard's cache reads ahead
 RATE_MB_S = 10
 TIERED = ("remote.storage.enable=true", "retention.ms=-1")
 SETTINGS = f"""remote.log.storage.system.enable=true
@@ -50,7 +55,7 @@ class Bench:
     """A running cluster with its own store."""
 
     def __init__(self, nodes: Moldau, options: argparse.Namespace) -> None:
-        self.nodes = nodes
+        self.nodes, self.size = nodes, options.size
         self.load = Load(nodes, options.build, options.seconds)
 
     def run(self, *command: object) -> None:
@@ -90,11 +95,12 @@ def is_store_up() -> bool:
 
 
 @contextlib.contextmanager
-def running(options: argparse.Namespace, ids: Sequence[int], settings: str = "") -> Iterator[Bench]:
+def running(options: argparse.Namespace, ids: Sequence[int], settings: str = "",
+            store_arguments: Sequence[object] = (DELAY_MS,)) -> Iterator[Bench]:
     key = options.build / "bench/bucket.key"
     key.write_bytes(base64.b64encode(os.urandom(32)))
     env = {"AWS_ACCESS_KEY_ID": "bench", "AWS_SECRET_ACCESS_KEY": "bench"}
-    store = spawn(["chrt", "--idle", 0, sys.executable, "-m", "bench.storage.slow_store", STORE_PORT, DELAY_MS],
+    store = spawn(["chrt", "--idle", 0, sys.executable, "-m", "tests.support.s3_mock", STORE_PORT, *store_arguments],
                   cwd=ROOT)
     try:
         until(is_store_up, "the store listens")
@@ -123,19 +129,78 @@ def request_block(method: str, count: int = 1) -> None:
             connection.getresponse().read()
 
 
+def consume(bench: Bench) -> tuple[float, float]:
+    """MB/s, and the broker's CPU seconds for a GB."""
+    before = sum(bench.nodes.cpu_seconds())
+    rate = bench.load.load("consume", TOPIC)["mb_per_s"]
+    return rate, (sum(bench.nodes.cpu_seconds()) - before) * 1e9 / bench.size
+
+
 def measure_read(options: argparse.Namespace) -> Pairs:
     with running(options, [0]) as bench:
         bench.fill(options.size, None)
-        local = bench.load.load("consume", TOPIC)["mb_per_s"]
-    with running(options, [0]) as bench, concurrent.futures.ThreadPoolExecutor(PARALLEL_GETS) as pool:
+        local, local_cpu = consume(bench)
+    with running(options, [0], store_arguments=[FAR_DELAY_MS]) as bench, \
+            concurrent.futures.ThreadPoolExecutor(PARALLEL_GETS) as pool:
         bench.fill(options.size, 1)
-        consumed = bench.load.load("consume", TOPIC)["mb_per_s"]
+        consumed, cpu = consume(bench)
         request_block("PUT")
-        count = options.size // BLOCK_BYTES // PARALLEL_GETS
+        count = options.size // BLOCK_BYTES // PARALLEL_GETS + 1
         seconds = timed(lambda: list(pool.map(lambda _: request_block("GET", count), range(PARALLEL_GETS))))
-        return {"a consumer of the bucket, and parallel GETs, MB/s":
+        return {"a consumer of the bucket, and parallel GETs, at 100 ms, MB/s":
                 (consumed, count * PARALLEL_GETS * BLOCK_BYTES / 1e6 / seconds),
-                "a consumer of the bucket, and of the page cache, MB/s": (consumed, local)}
+                "a consumer of the bucket, and of the page cache, MB/s": (consumed, local),
+                "the broker's CPU then, s a GB": (cpu, local_cpu)}
+
+
+def measure_errors(options: argparse.Namespace) -> Pairs:
+    def mb_per_s(error: str) -> float:
+        size = options.size // 25
+        with running(options, [0], "log.segment.bytes=1048576\n", [0, error]) as bench:
+            bench.fill(size, None)
+            bench.call("topic", "alter", TOPIC, *(f"--set={config}" for config in (*TIERED, "local.retention.bytes=1")))
+            home = bench.nodes.home(0)
+            until(lambda: disk_bytes(home) < size * 0.9, "uploads have begun", 600, pause=0.05)
+            left = disk_bytes(home)
+            return left / 1e6 / timed(lambda: until(lambda: disk_bytes(home) < 2e6, "all is uploaded", 600, pause=0.05))
+
+    baseline = mb_per_s("503:SlowDown")
+    return {f"uploads with one {error} in five, and one 503, MB/s": (mb_per_s(error), baseline)
+            for error in ("429:SlowDown", "400:RequestTimeout", "504:GatewayTimeout")}
+
+
+def measure_backup(options: argparse.Namespace) -> Pairs:
+    """Each backup of a topic adds an object for each of its partitions."""
+    def listings() -> int:
+        with urllib.request.urlopen(f"http://127.0.0.1:{STORE_PORT}/listings") as response:
+            return int(response.read())
+
+    def cost(bench: Bench) -> tuple[float, float]:
+        bench.nodes.end()
+        bench.nodes.start()
+        healthy(bench.nodes)
+        time.sleep(2)
+        before, pid = listings(), bench.nodes.pid(0)
+        usage.forget_peak(pid)
+        resident = usage.memory_bytes(pid, "VmRSS")
+        bench.call("backup", "create")
+        return (usage.memory_bytes(pid, "VmHWM") - resident) / 1e6, listings() - before
+
+    with running(options, [0], "write.caching=true\n", [0]) as bench:
+        topics = [f"t{n}" for n in range(options.size // 50_000_000)]
+        for topic in topics:
+            bench.call("topic", "create", topic, "-p", 100, "-r", 1)
+        costs = []
+        for backups in range(1, 11):
+            with Connection(bench.nodes.port(0)) as client:
+                for topic in topics:
+                    client.call(crowds.produce_to_all(topic, range(100), batch(b"x")))
+            bench.call("backup", "create")
+            if backups in (1, 10):
+                costs.append(cost(bench))
+    (small_mb, small_listings), (large_mb, large_listings) = costs
+    return {"a backup's memory: all stored objects, and a tenth, MB": (large_mb, small_mb),
+            "its listing requests": (large_listings, small_listings)}
 
 
 def measure_produce(options: argparse.Namespace) -> Pairs:
@@ -172,14 +237,16 @@ def measure_restore(options: argparse.Namespace) -> Pairs:
             bench.run("restore", "node", "--from", "s3://bench/first", "--config", nodes.properties(0))
             nodes.start()
             healthy(nodes)
+            bench.call("consume", TOPIC, "-n", 1)
             return time.monotonic() - begin, nodes.memory_mb()[0]
 
     large, small = seconds_and_memory(options.size), seconds_and_memory(options.size // 10)
-    return {"until a restored node serves: all tiered records, and a tenth, s": (large[0], small[0]),
+    return {"until a restored node serves its oldest record: all tiered records, and a tenth, s": (large[0], small[0]),
             "its memory then, MB": (large[1], small[1])}
 
 
-PARTS = {"read": measure_read, "produce": measure_produce, "fill": measure_fill, "restore": measure_restore}
+PARTS = {"read": measure_read, "produce": measure_produce, "fill": measure_fill, "restore": measure_restore,
+         "errors": measure_errors, "backup": measure_backup}
 
 
 def main() -> int:

@@ -47,6 +47,7 @@
 #define MOLDAU_AUDITED_AT_BROKER(X) \
     X(AlterReplicaLogDirs)          \
     X(AlterShareGroupOffsets)       \
+    X(ClaimBucket)                  \
     X(CreateBackup)                 \
     X(DeleteGroups)                 \
     X(DeleteRecords)                \

@@ -140,6 +140,11 @@ void describe(const kafka::CreateBackupRequest& request,
               response.error_code});
 }
 
+void describe(const kafka::ClaimBucketRequest& request, const kafka::ClaimBucketResponse& response,
+              const ChangeSink& sink) {
+    sink.add({"broker", std::to_string(request.broker_id), {}, response.error_code});
+}
+
 void describe(const kafka::AlterLinkRequest& request, const kafka::AlterLinkResponse& response,
               const ChangeSink& sink) {
     const std::string action = link_action(request.action);

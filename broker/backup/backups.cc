@@ -15,9 +15,9 @@
 #include "common/io/heap.h"
 #include "common/io/priority.h"
 #include "common/kafka/backup_status.h"
+#include "common/metadata/bucket.h"
 #include "common/metadata/tier.h"
 #include "replication/partitions.h"
-#include "services/backup/retention.h"
 #include "services/backup/writer.h"
 #include "spdlog/spdlog.h"
 
@@ -30,6 +30,7 @@ constexpr base::InstantMs kListBackupsEveryMs = 60'000;
 constexpr base::Backoff kListBackupsBackoff{1000, kListBackupsEveryMs};
 /// Otherwise each backup of a busy cluster could take longer than the one before.
 constexpr base::InstantMs kMaxBackupYieldMs = 120'000;
+constexpr int64_t kRetryIncompleteMs = 300'000;
 constexpr base::Backoff kScheduleBackoff{2000, 300'000};
 
 /// A backup uses no more memory than the requests may, but it needs one thread.
@@ -48,7 +49,7 @@ class NodeBackups final : public Backups {
           bucket_(std::move(bucket)),
           cluster_(services, first),
           objects_(*bucket_.store, bucket_.keys,
-                   [this](auto time) { return cluster_.sleep(time); }),
+                   backup::brief_retry([this](auto time) { return cluster_.sleep(time); })),
           writer_(cluster_, objects_, writer_options(services.memory)) {
         state_.list_error =
             bucket_.is_configured ? "this broker has not read the bucket yet" : no_bucket;
@@ -105,12 +106,16 @@ class NodeBackups final : public Backups {
         return is_changed;
     }
 
+    bool is_paused() const override {
+        const std::lock_guard lock(mutex_);
+        return io::monotonic_clock() < pauses_.end();
+    }
+
   private:
     static constexpr char no_bucket[] = "this broker has no bucket.url";
 
-    int64_t option(const metadata::Image& image, const char* name) const {
-        return config::ConfigView(image, services_.settings.id, services_.settings.static_configs)
-            .broker_int(name);
+    config::ConfigView configs(const metadata::Image& image) const {
+        return {image, services_.settings.id, services_.settings.static_configs};
     }
 
     /// With the mutex held. A run that has begun may have its cut already, so the next one is it.
@@ -139,9 +144,12 @@ class NodeBackups final : public Backups {
             for (auto& done : refreshes) done();
             // The listing may have found another broker's backup.
             const bool is_still_due = is_due && is_scheduled(*image);
-            std::string bucket_error = cluster_.bucket_error();
+            BucketFigures figures = cluster_.bucket_figures();
+            const int64_t source_bytes = metadata::source_bytes(*image);
             lock.lock();
-            state_.bucket_error = std::move(bucket_error);
+            state_.bucket_error = std::move(figures.error);
+            state_.tier_error = std::move(figures.tier_error);
+            state_.source_bytes = source_bytes;
             if (is_still_due) request_run(false);
             changed_.wait_for(lock, kScheduleTick,
                               [this] { return is_stopped_ || !refreshes_.empty(); });
@@ -150,16 +158,19 @@ class NodeBackups final : public Backups {
 
     /// Whether this broker should take a backup now.
     bool is_scheduled(const metadata::Image& image) {
-        const int64_t interval_ms = option(image, config::backup_interval_ms);
+        const int64_t interval_ms = configs(image).broker_int(config::backup_interval_ms);
         const std::lock_guard lock(mutex_);
         state_.interval_ms = interval_ms;
         if (interval_ms == 0 || !bucket_.is_configured ||
             metadata::bucket_keeper(image) != services_.settings.id || is_requested_ ||
             started_runs_ > state_.finished_run || cluster_.now() < retry_at_)
             return false;
-        const kafka::BackupSummary* last = kafka::last_good_backup(state_);
-        const base::TimestampMs now = cluster_.trusted_time();
-        return last == nullptr || std::abs(now - last->time_ms) >= interval_ms;
+        const kafka::BackupSummary* last = kafka::last_backup(state_);
+        if (last == nullptr) return true;
+        const int64_t due_after_ms = last->incomplete_partitions > 0
+                                         ? std::min(interval_ms, kRetryIncompleteMs)
+                                         : interval_ms;
+        return std::abs(cluster_.trusted_time() - last->time_ms) >= due_after_ms;
     }
 
     bool list(const metadata::Image& image) {
@@ -197,28 +208,43 @@ class NodeBackups final : public Backups {
 
     base::Result<int64_t> take_backup(bool full) {
         cluster_.yield_until(cluster_.now() + kMaxBackupYieldMs);
-        const auto manifest = writer_.create(full);
+        const metadata::ImagePtr image = cluster_.image();
+        const config::ConfigView options = configs(*image);
+        const auto manifest =
+            writer_.create({full,
+                            {options.broker_list(config::backup_topics_include),
+                             options.broker_list(config::backup_topics_exclude)},
+                            options.broker_int(config::backup_check_interval_ms)});
         if (!manifest.ok()) {
             RETURN_IF_ERROR(cluster_.sleep({}));
             spdlog::error("backup failed: {}", base::message(manifest.status()));
             return manifest.status();
         }
-        spdlog::info("backup {} is complete: {} topics, uploaded {} bytes in {} ms", manifest->id(),
-                     manifest->topics_size(), manifest->uploaded_bytes(), manifest->duration_ms());
-        if (const auto& incomplete = manifest->incomplete_partitions(); !incomplete.empty())
-            spdlog::warn(
-                "backup {} lacks records that were deleted while it was taken, in {} partitions "
-                "such as {}",
-                manifest->id(), incomplete.size(), incomplete[0]);
-        const auto deleted = backup::apply_retention(
-            objects_, option(*cluster_.image(), config::backup_retention_ms),
-            cluster_.trusted_time());
+        log_backup(*manifest);
+        const auto deleted = writer_.apply_retention(
+            configs(*cluster_.image()).broker_int(config::backup_retention_ms));
         if (!deleted.ok())
             spdlog::warn("failed to delete expired backups: {}", base::message(deleted.status()));
         else if (*deleted > 0) spdlog::info("deleted {} expired backups", *deleted);
         list(*cluster_.image());
         cluster_.announce_backup();
         return manifest->id();
+    }
+
+    void log_backup(const backup::Manifest& manifest) const {
+        const int gaps = manifest.incomplete_partitions_size();
+        spdlog::info("backup {} is {}: {} topics, uploaded {} bytes in {} ms", manifest.id(),
+                     gaps == 0 ? "complete" : "incomplete", manifest.topics_size(),
+                     manifest.uploaded_bytes(), manifest.duration_ms());
+        if (gaps > 0)
+            spdlog::warn("backup {} is incomplete in {} partitions, such as {}", manifest.id(),
+                         gaps, backup::gap_text(manifest, 0));
+        if (const int32_t damaged = writer_.progress().damaged_partitions; damaged > 0)
+            spdlog::warn(
+                "backup {} has copied {} partitions again, as objects of earlier backups are "
+                "missing "
+                "or damaged; moldau backup verify names them",
+                manifest.id(), damaged);
     }
 
     Services& services_;

@@ -76,8 +76,8 @@ base::Result<T> HomeCluster::send(base::BrokerId to, Request request, Extract ex
         fmt::format("broker {}: {}", to.value, base::message(result.status())));
 }
 
-std::string HomeCluster::bucket_error() const {
-    return io::run_on(first_.shard, [this] { return first_.bucket_figures().error; });
+BucketFigures HomeCluster::bucket_figures() const {
+    return io::run_on(first_.shard, [this] { return first_.bucket_figures(); });
 }
 
 metadata::ImagePtr HomeCluster::image() const {

@@ -18,6 +18,7 @@ class HomeCluster final : public backup::Cluster {
     base::Result<kafka::CutBackupResponse> call(base::BrokerId, kafka::CutBackupRequest) override;
     base::Result<backup::Fetched> fetch(const metadata::Topic&, const metadata::Partition&,
                                         base::Offset, backup::Isolation) override;
+    base::Status check_is_no_clone() override { return bucket_figures().disk_status; }
     base::Status sleep(std::chrono::milliseconds) override;
     base::InstantMs now() override;
     base::TimestampMs trusted_time() override;
@@ -25,8 +26,7 @@ class HomeCluster final : public backup::Cluster {
 
     /// As this broker knows it now.
     metadata::ImagePtr image() const;
-    /// Why this broker's last check of the bucket has failed; empty if it has not.
-    std::string bucket_error() const;
+    BucketFigures bucket_figures() const;
     /// Fetches yield to this broker's produces until then.
     void yield_until(base::InstantMs end) { yields_until_ = end; }
     /// Has the other active brokers list the backups again, and waits for them.

@@ -12,8 +12,9 @@ base::Status check_blank(const Settings&);
 /// cluster that runs at the voters' addresses; empty if none does.
 base::Result<std::string> check_first_restore(const Settings&);
 
-/// The node does not start until this has succeeded. It may be repeated after a failure.
-base::Status restore_node(const Settings&, OpenBucket& source, const RestorePlan&,
-                          const backup::OnBytes&);
+/// The node does not start until this has succeeded. After a failure, another call continues with
+/// the partitions that are left. Returns the gaps that it has accepted.
+base::Result<std::vector<std::string>> restore_node(const Settings&, OpenBucket& source,
+                                                    const RestorePlan&, const backup::OnBytes&);
 
 }  // namespace broker

@@ -1,8 +1,7 @@
 #pragma once
+#include <atomic>
 #include <memory>
 #include <string>
-#include <thread>
-#include <utility>
 
 #include "broker/tiering/bucket_setup.h"
 #include "common/config/bucket_options.h"
@@ -13,34 +12,26 @@ namespace broker {
 /// A bucket that a command uses.
 class OpenBucket {
   public:
-    /// `options` have the credentials and the keys.
-    static base::Result<std::unique_ptr<OpenBucket>> open(config::Configs options,
-                                                          const std::string& url) {
-        options[config::bucket_url] = url;
-        ASSIGN_OR_RETURN(auto setup, BucketSetup::connect(options));
-        return std::make_unique<OpenBucket>(std::move(setup), url);
-    }
+    /// Takes the bucket.* options.
+    static base::Result<std::unique_ptr<OpenBucket>> open(const config::Configs& options);
 
-    OpenBucket(BucketSetup setup, std::string url)
-        : setup_(std::move(setup)),
-          url_(std::move(url)),
-          objects_(*setup_.store, setup_.keys, sleep) {}
-    ~OpenBucket() {
-        setup_.store->stop();
-        setup_.threads->stop();
-    }
+    OpenBucket(BucketSetup setup, config::Configs options);
+    ~OpenBucket();
 
-    const std::string& url() const { return url_; }
+    const config::Configs& options() const { return options_; }
+    const std::string& url() const { return options_.at(config::bucket_url); }
     backup::Objects& objects() { return objects_; }
+    /// From now on, calls wait for a quarter of an hour while the store is unavailable. Call it
+    /// once the store has responded, so that a wrong option still fails quickly.
+    void wait_out_outages() { is_patient_ = true; }
 
   private:
-    static base::Status sleep(std::chrono::milliseconds time) {
-        std::this_thread::sleep_for(time);
-        return base::ok();
-    }
+    base::Status retry(int failures, const base::Status& last);
 
     BucketSetup setup_;
-    const std::string url_;
+    const config::Configs options_;
+    std::atomic<bool> is_patient_ = false;
+    std::atomic<base::InstantMs> warned_at_ = 0;
     backup::Objects objects_;
 };
 

@@ -6,7 +6,7 @@
 
 namespace broker {
 
-/// This file exists while `moldau restore` has not finished on a node.
+/// This file exists while `moldau restore` has not finished on a node. It has the new cluster's id.
 inline std::string restore_marker_path(const Settings& settings) {
     return settings.metadata_dir + "/restore.incomplete";
 }

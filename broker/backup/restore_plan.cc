@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "broker/replicas/assignments.h"
 #include "common/base/broker_list.h"
 #include "common/base/contains.h"
@@ -12,6 +13,8 @@
 #include "common/metadata/broker_flags.h"
 #include "common/metadata/tier.h"
 #include "common/security/rights/acls.h"
+#include "services/backup/parallel.h"
+#include "services/backup/source_tier.h"
 #include "spdlog/fmt/fmt.h"
 
 namespace broker {
@@ -46,7 +49,7 @@ std::vector<base::BrokerId> sorted_voters(const Settings& settings) {
 }
 
 base::Status check_target(const Settings& settings, const RestorePlan& plan,
-                          const std::string& source_url) {
+                          const OpenBucket& source) {
     const bool is_listed = base::contains(plan.target.brokers, settings.id);
     if (settings.cluster.broker != is_listed)
         return base::precondition(fmt::format(
@@ -58,7 +61,12 @@ base::Status check_target(const Settings& settings, const RestorePlan& plan,
         return base::precondition(
             "a restored cluster has a new id\nRemove cluster.id, or set it to " +
             plan.target.cluster_id);
-    if (own_bucket_url(settings) == without_last_slash(source_url))
+    const auto endpoint = [](const config::Configs& options) {
+        return without_last_slash(
+            config::ConfigView(options).broker_string(config::bucket_endpoint));
+    };
+    if (own_bucket_url(settings) == without_last_slash(source.url()) &&
+        endpoint(settings.static_configs) == endpoint(source.options()))
         return base::precondition(
             "bucket.url is the backup's, which a restore never changes\nGive the restored cluster "
             "another prefix or folder.");
@@ -74,25 +82,75 @@ base::Status check_target(const Settings& settings, const RestorePlan& plan,
     return base::ok();
 }
 
-base::Status add_partitions(const Settings& settings, backup::Objects& source, RestorePlan& plan) {
-    for (const auto& entry : plan.manifest.topics()) {
+/// Partitions without records keep their ends, so that the groups' positions stay valid.
+base::Status read_indexes(backup::Objects& source, RestorePlan& plan) {
+    constexpr size_t threads = 16;
+    const auto& entries = plan.manifest.topics();
+    std::vector<base::Result<backup::TopicIndex>> indexes(static_cast<size_t>(entries.size()));
+    RETURN_IF_ERROR(backup::for_each_parallel(indexes.size(), threads, [&](size_t i) {
+        indexes[i] = backup::read_index(source, entries[static_cast<int>(i)]);
+        return backup::is_lost(indexes[i].status()) ? base::ok() : indexes[i].status();
+    }));
+    auto read = indexes.begin();
+    for (const auto& entry : entries) {
         const auto topic = plan.image->topic(entry.name());
         if (!topic || std::ssize(topic->partitions) != entry.partitions())
             return base::data_loss("the backup's metadata does not match its topic " +
                                    entry.name());
-        backup::TopicIndex& index = plan.indexes[entry.name()];
-        ASSIGN_OR_RETURN(index, backup::read_index(source, entry));
+        const bool is_excluded =
+            entry.is_excluded() || backup::is_excluded(*topic, plan.choices.topics);
+        if (is_excluded) plan.empty_topics.push_back(entry.name());
+        if (!read->ok() && !is_excluded) {
+            const std::string gap = "all of " + entry.name() + ": " + base::message(read->status());
+            if (!plan.choices.accepts_gaps)
+                return base::data_loss("can't restore " + gap + backup::accept_gaps_advice);
+            plan.gaps.push_back(gap);
+        }
+        auto& index = plan.indexes[entry.name()] =
+            std::move(*read++).value_or(backup::TopicIndex());
+        while (index.partitions_size() < entry.partitions()) index.add_partitions();
+        if (is_excluded)
+            for (auto& p : *index.mutable_partitions()) backup::drop_records(p.end(), p);
+    }
+    return base::ok();
+}
+
+void add_partitions(const Settings& settings, RestorePlan& plan) {
+    for (const auto& [name, index] : plan.indexes) {
+        const auto topic = plan.image->topic(name);
         for (const auto& row : topic->partitions) {
             const backup::Partition& p = index.partitions(row->index);
             if (has_replica(*row, settings.id))
                 plan.replicas.push_back(
                     {topic, row->index, &p, backup::stored_bytes(p, p.local_start(), p.end())});
-            if (settings.id == plan.founder && p.start() < p.local_start())
-                plan.tiers.push_back(
+            if (settings.id != plan.founder || p.start() >= p.local_start()) continue;
+            const bool is_copied = plan.choices.copies_first || !backup::can_serve_from_backup(p);
+            (is_copied ? plan.tiers : plan.source_tiers)
+                .push_back(
                     {topic, row->index, &p, backup::stored_bytes(p, p.start(), p.local_start())});
         }
     }
+}
+
+/// A pattern that selects nothing is probably a typo.
+base::Status check_patterns(const RestorePlan& plan) {
+    for (const auto* patterns : {&plan.choices.topics.include, &plan.choices.topics.exclude})
+        for (const std::string& pattern : *patterns) {
+            const auto matches = [filter = config::NameFilter{{pattern}, {}}](const auto& topic) {
+                return filter.matches(topic.name());
+            };
+            if (pattern != "*" && std::ranges::none_of(plan.manifest.topics(), matches))
+                return base::invalid("no topic of the backup matches '" + pattern + "'");
+        }
     return base::ok();
+}
+
+/// Empty for the default, which leaves the cluster's id as release 0.4.0 derives it.
+std::string selection_text(config::NameFilter topics) {
+    if (topics.exclude.empty() && topics.include == std::vector<std::string>{"*"}) return "";
+    std::ranges::sort(topics.include);
+    std::ranges::sort(topics.exclude);
+    return "\n" + absl::StrJoin(topics.include, ",") + "\n" + absl::StrJoin(topics.exclude, ",");
 }
 
 base::Result<int64_t> free_bytes_at(std::filesystem::path path) {
@@ -148,16 +206,19 @@ uint64_t total_bytes(const std::vector<RestorePlan::Partition>& partitions) {
 base::Result<std::unique_ptr<RestorePlan>> plan_restore(const Settings& settings,
                                                         OpenBucket& source,
                                                         backup::Manifest manifest,
-                                                        std::vector<base::BrokerId> brokers,
+                                                        RestoreChoices choices,
                                                         const std::string& running_cluster) {
     auto plan = std::make_unique<RestorePlan>();
+    plan->choices = std::move(choices);
+    const auto& brokers = plan->choices.brokers;
     ASSIGN_OR_RETURN(const auto backed_up, backup::read_image(source.objects(), manifest));
     const auto voters = sorted_voters(settings);
     plan->founder = voters.front();
-    plan->target = backup::Target::of(
-        fmt::format("{}\n{}\n{}\n{}", manifest.cluster_id(), manifest.nonce(),
-                    base::broker_list(voters), own_bucket_url(settings)),
-        brokers.empty() ? default_brokers(settings, *backed_up) : std::move(brokers));
+    plan->target =
+        backup::Target::of(fmt::format("{}\n{}\n{}\n{}{}", manifest.cluster_id(), manifest.nonce(),
+                                       base::broker_list(voters), own_bucket_url(settings),
+                                       selection_text(plan->choices.topics)),
+                           brokers.empty() ? default_brokers(settings, *backed_up) : brokers);
     const bool is_late = running_cluster == plan->target.cluster_id &&
                          settings.id != plan->founder &&
                          base::contains(plan->target.brokers, settings.id);
@@ -166,8 +227,10 @@ base::Result<std::unique_ptr<RestorePlan>> plan_restore(const Settings& settings
                                     " runs at the voters' addresses");
     plan->manifest = std::move(manifest);
     ASSIGN_OR_RETURN(plan->image, backup::restored_image(*backed_up, plan->target));
-    RETURN_IF_ERROR(check_target(settings, *plan, source.url()));
-    RETURN_IF_ERROR(add_partitions(settings, source.objects(), *plan));
+    RETURN_IF_ERROR(check_target(settings, *plan, source));
+    RETURN_IF_ERROR(check_patterns(*plan));
+    RETURN_IF_ERROR(read_indexes(source.objects(), *plan));
+    add_partitions(settings, *plan);
     RETURN_IF_ERROR(choose_log_dirs(settings, *plan));
     add_restore_warnings(settings, *plan);
     return plan;

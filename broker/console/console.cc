@@ -4,6 +4,7 @@
 
 #include "broker/backup_service.h"
 #include "broker/console/acls.h"
+#include "broker/console/backups.h"
 #include "broker/console/balance.h"
 #include "broker/console/configs.h"
 #include "broker/console/controllers.h"
@@ -24,10 +25,10 @@
 namespace broker::console {
 
 // The files of page/ and common/base/theme/, embedded by CMake.
-extern const std::string_view api_js, balance_js, charts_js, cluster_js, configs_js, console_css,
-    console_html, console_js, decode_js, dom_js, forms_js, groups_js, icon_svg, theme_css, links_js,
-    message_js, messages_js, produce_js, reader_js, reset_js, schemas_js, security_js, status_js,
-    topic_stats_js, topics_js;
+extern const std::string_view api_js, backups_js, balance_js, charts_js, cluster_js, configs_js,
+    console_css, console_html, console_js, decode_js, dom_js, forms_js, groups_js, icon_svg,
+    theme_css, links_js, message_js, messages_js, produce_js, reader_js, reset_js, schemas_js,
+    security_js, status_js, topic_stats_js, topics_js;
 
 namespace {
 
@@ -60,6 +61,7 @@ const http::Router<StaticRoute>& static_routes() {
             {"", {.status = 302, .headers = {{"Location", "console/"}}}},
             {"/", {.body = std::string(console_html), .type = "text/html; charset=utf-8"}},
             public_file("/api.js", api_js, kScript),
+            public_file("/backups.js", backups_js, kScript),
             public_file("/balance.js", balance_js, kScript),
             public_file("/charts.js", charts_js, kScript),
             public_file("/cluster.js", cluster_js, kScript),
@@ -150,6 +152,8 @@ const http::Router<Console::Route>& Console::api() {
         {"controllers", Route::cluster, &Console::serve_controllers},
         {"balance", Route::cluster, &Console::serve_balance},
         {"links", Route::cluster, &Console::with_query<describe_links>},
+        {"backups", Route::cluster, &Console::serve_backups},
+        {"deleted-topics", Route::cluster, &Console::with_query<list_deleted_topics>},
         {"produce", Route::none, &Console::with_body<produce>, Method::post},
     };
     static const http::Router<Route> all("/console/api/", routes);
@@ -291,9 +295,7 @@ void Console::serve_session(const RequestContext& context, Reply reply) {
 void Console::serve_overview(const RequestContext& context, Reply reply) {
     auto finish = [this,
                    reply = std::move(reply)](const base::Result<kafka::Symptoms>& nodes) mutable {
-        const auto backups = backups_ != nullptr
-                                 ? kafka::backup_status(backups_->describe(), io::wall_clock())
-                                 : kafka::BackupStatus();
+        const auto backups = kafka::backup_status(backup_state(), io::wall_clock());
         reply(overview(*image_, settings_.static_configs, contact_, nodes, backups));
     };
     if (contact_.stale()) return finish(kafka::Symptoms{});
@@ -347,7 +349,15 @@ void Console::serve_balance(const RequestContext& context, Reply reply) {
 }
 
 void Console::serve_timeline(const RequestContext&, Reply reply) {
-    reply(json_response(timeline_.json(io::wall_clock())));
+    reply(json_response(timeline_.json(io::wall_clock(), backup_state().backups)));
+}
+
+void Console::serve_backups(const RequestContext&, Reply reply) {
+    reply(backups_response(backup_state(), io::wall_clock()));
+}
+
+kafka::DescribeBackupsResponse Console::backup_state() const {
+    return backups_ != nullptr ? backups_->describe() : kafka::DescribeBackupsResponse();
 }
 
 }  // namespace broker::console

@@ -73,6 +73,8 @@ class Console final : public ConsoleHandler {
     void serve_controllers(const RequestContext&, Reply);
     void serve_balance(const RequestContext&, Reply);
     void serve_partitions(const RequestContext&, Reply);
+    void serve_backups(const RequestContext&, Reply);
+    kafka::DescribeBackupsResponse backup_state() const;
     void serve_timeline(const RequestContext&, Reply);
     void serve_charts(const RequestContext&, Reply);
     void serve_group_chart(const RequestContext&, Reply);

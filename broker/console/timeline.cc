@@ -7,7 +7,9 @@
 #include "broker/metrics/partition_changes.h"
 #include "common/base/broker_list.h"
 #include "common/base/contains.h"
+#include "common/base/phrases.h"
 #include "common/metadata/broker_flags.h"
+#include "common/metadata/deleted_topic.h"
 #include "common/metadata/features.h"
 #include "common/metadata/partition_state.h"
 #include "spdlog/fmt/fmt.h"
@@ -90,6 +92,32 @@ void Timeline::apply(const metadata::Image& image, const metadata::Delta& delta,
     }
     add(std::move(entry));
     add(std::move(moves));
+    add(topic_changes(delta, now));
+}
+
+Timeline::Entry Timeline::topic_changes(const metadata::Delta& delta, base::TimestampMs now) {
+    Entry entry{.at = now, .until = now};
+    const auto record = [&entry](Kind kind, const metadata::Topic& topic) {
+        ++entry.changes[{kind}];
+        ++entry.partitions;
+        if (entry.examples.size() < max_examples) entry.examples.push_back(topic.name);
+    };
+    for (const auto& [id, topic] : delta.removed_topics()) record(Kind::topic_deleted, *topic);
+    for (const auto& [id, change] : delta.topics())
+        if (const auto* deleted = delta.base()->deleted_topic(id))
+            record(Kind::topic_undeleted, *deleted->topic);
+    return entry;
+}
+
+Timeline::Entry Timeline::entry_of(const kafka::BackupSummary& backup) {
+    Entry entry{.at = backup.time_ms, .until = backup.time_ms};
+    const std::string name = "Backup " + std::to_string(backup.id);
+    if (backup.incomplete_partitions == 0)
+        entry.changes[{Kind::backup, -1, -1, name + " was taken"}] = 1;
+    else
+        entry.changes[{Kind::incomplete_backup, -1, -1,
+                       name + " is incomplete in " + backup.first_gap}] = 1;
+    return entry;
 }
 
 void Timeline::compare_flags(const metadata::Image& before, const metadata::Image& after,
@@ -286,6 +314,13 @@ std::string Timeline::text_of(const Change& change, size_t partitions) {
             return fmt::format("{}: cancelled a move that began because {}", count, reason);
         case Kind::reordered:
             return count + ": another preferred leader, to even out the leaders";
+        case Kind::topic_deleted:
+            return "Deleted " + base::counted(static_cast<int64_t>(partitions), "topic");
+        case Kind::topic_undeleted:
+            return "Undeleted " + base::counted(static_cast<int64_t>(partitions), "topic");
+        case Kind::backup:
+        case Kind::incomplete_backup:
+            return reason;
     }
     return "";
 }
@@ -299,6 +334,7 @@ const char* Timeline::level_of(const Change& change) {
         case Kind::left:
             return change.reason == "moved" ? "info" : "warn";
         case Kind::move_cancelled:
+        case Kind::incomplete_backup:
             return "warn";
         case Kind::serving:
         case Kind::joined:
@@ -313,17 +349,24 @@ const char* Timeline::level_of(const Change& change) {
 
 const char* Timeline::name_of(Kind kind) {
     constexpr const char* names[] = {
-        "started",    "serving",       "stopping",       "stopped",  "lost",     "removed",
-        "drained",    "undrained",     "controller",     "led",      "unclean",  "offline",
-        "left",       "joined",        "leaving",        "staying",  "cordoned", "uncordoned",
-        "move_begun", "move_finished", "move_cancelled", "reordered"};
+        "started",          "serving",   "stopping",      "stopped",         "lost",
+        "removed",          "drained",   "undrained",     "controller",      "led",
+        "unclean",          "offline",   "left",          "joined",          "leaving",
+        "staying",          "cordoned",  "uncordoned",    "move_begun",      "move_finished",
+        "move_cancelled",   "reordered", "topic_deleted", "topic_undeleted", "backup",
+        "incomplete_backup"};
     return names[static_cast<size_t>(kind)];
 }
 
-Json Timeline::json(base::TimestampMs now) {
+Json Timeline::json(base::TimestampMs now, const std::vector<kafka::BackupSummary>& backups) {
     expire(now);
+    std::deque<Entry> all = entries_;
+    for (const kafka::BackupSummary& backup : backups)
+        if (backup.time_ms >= std::max(since_, now - retention_ms))
+            all.insert(std::ranges::upper_bound(all, backup.time_ms, {}, &Entry::at),
+                       entry_of(backup));
     auto entries = Json::array();
-    for (const auto& entry : std::views::reverse(entries_)) {
+    for (const auto& entry : std::views::reverse(all)) {
         auto changes = Json::array();
         for (const auto& [change, count] : entry.changes)
             changes.push_back({{"kind", name_of(change.kind)},

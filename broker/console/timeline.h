@@ -10,6 +10,7 @@
 
 #include "broker/console/json.h"
 #include "common/base/time.h"
+#include "common/kafka/messages/backups.h"
 #include "common/metadata/delta.h"
 #include "common/metadata/image.h"
 
@@ -35,8 +36,8 @@ class Timeline {
     /// `id` is -1 if no controller is known.
     void set_controller(int32_t id, base::TimestampMs now);
 
-    /// Lists the entries, newest first.
-    Json json(base::TimestampMs now);
+    /// Lists the entries, newest first, and among them the backups of that time.
+    Json json(base::TimestampMs now, const std::vector<kafka::BackupSummary>& backups = {});
 
   private:
     enum class Kind : uint8_t {
@@ -62,6 +63,10 @@ class Timeline {
         move_finished,
         move_cancelled,
         reordered,  // the balancer chose another preferred leader
+        topic_deleted,
+        topic_undeleted,
+        backup,  // `reason` is its text
+        incomplete_backup,
     };
     struct Change {
         Kind kind{};
@@ -88,6 +93,8 @@ class Timeline {
                               base::BrokerId, Entry&);
     static void compare_moves(const std::string& topic, const metadata::Partition& before,
                               const metadata::Partition& after, bool reordered, Entry&);
+    static Entry topic_changes(const metadata::Delta&, base::TimestampMs now);
+    static Entry entry_of(const kafka::BackupSummary&);
     static bool can_merge(const Entry& last, const Entry& next);
     static std::string text_of(const Change&, size_t partitions);
     static const char* level_of(const Change&);

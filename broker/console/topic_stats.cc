@@ -15,6 +15,7 @@
 #include "common/kafka_client/groups.h"
 #include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/tier.h"
 
 namespace broker::console {
 
@@ -22,7 +23,8 @@ namespace {
 
 using ByPartition = std::map<NamedPartition, int64_t>;
 
-http::Response sums_response(const TopicList& list, const ByPartition& values) {
+/// Null for a topic that lacks the value of a partition.
+Json sums_by_topic(const TopicList& list, const ByPartition& values) {
     auto sums = Json::object();
     for (const auto& topic : list) {
         int64_t sum = 0;
@@ -32,7 +34,7 @@ http::Response sums_response(const TopicList& list, const ByPartition& values) {
             sum += at->second;
         sums[topic->name] = known == topic->partitions.size() ? Json(sum) : Json();
     }
-    return json_response({{"topics", std::move(sums)}});
+    return sums;
 }
 
 http::Response sizes_response(const kafka::DescribeLogDirsResponse& response,
@@ -41,7 +43,7 @@ http::Response sizes_response(const kafka::DescribeLogDirsResponse& response,
         return error_response_for(response.error_code);
     std::map<std::string, const metadata::Topic*> listed;
     for (const auto& topic : list) listed[topic->name] = topic.get();
-    ByPartition sizes;
+    ByPartition sizes, in_bucket;
     for (const auto& dir : response.results) {
         // Directories from all brokers are named "BROKER:PATH".
         const auto broker = std::strtol(dir.log_dir.c_str(), nullptr, 10);
@@ -50,12 +52,19 @@ http::Response sizes_response(const kafka::DescribeLogDirsResponse& response,
             if (topic == listed.end()) continue;
             for (const auto& log : logs.partitions) {
                 const auto* partition = topic->second->partition(log.partition_index);
-                if (partition != nullptr && partition->leader.value == broker && !log.is_future_key)
-                    sizes[{logs.name, log.partition_index}] = log.partition_size;
+                if (partition == nullptr || partition->leader.value != broker || log.is_future_key)
+                    continue;
+                sizes[{logs.name, log.partition_index}] = log.partition_size;
+                if (log.tier_bytes >= 0)
+                    in_bucket[{logs.name, log.partition_index}] = log.tier_bytes;
             }
         }
     }
-    return sums_response(list, sizes);
+    TopicList tiered = list;
+    std::erase_if(tiered, [](const auto& topic) { return !metadata::is_tiered(*topic->configs); });
+    Json out{{"topics", sums_by_topic(list, sizes)}};
+    if (!tiered.empty()) out["bucket"] = sums_by_topic(tiered, in_bucket);
+    return json_response(out);
 }
 
 /// Finds the topics of all groups, a batch of groups at a time so that responses stay small.
@@ -204,7 +213,7 @@ void topic_ends(const Session& session, const TopicList& list, Reply reply) {
                     ByPartition ends;
                     for (const auto& [tp, bounds] : found)
                         if (bounds.error.ok()) ends.emplace_hint(ends.end(), tp, bounds.end);
-                    reply(sums_response(list, ends));
+                    reply(json_response({{"topics", sums_by_topic(list, ends)}}));
                 });
 }
 

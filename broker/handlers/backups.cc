@@ -1,4 +1,4 @@
-// CreateBackup, DescribeBackups and CutBackup.
+// CreateBackup, DescribeBackups, CutBackup and ClaimBucket.
 #include "common/kafka/messages/backups.h"
 
 #include <algorithm>
@@ -37,7 +37,8 @@ CutEnds ends_of(const replication::Partition& partition, base::LeaderEpoch epoch
             .local_start = log.start(),
             .end = partition.high_watermark(),
             .purged = log.compaction().purged(),
-            .is_compacted = log.compaction().is_or_was_enabled()};
+            .is_compacted = log.compaction().is_or_was_enabled(),
+            .bytes = static_cast<int64_t>(log.size_bytes())};
 }
 
 void list_cut_ends(const CallPtr& call, const kafka::Right& right,
@@ -100,6 +101,22 @@ void describe_backups(CallPtr call, kafka::DescribeBackupsRequest request,
         shard.post([response = backups.describe(), reply = std::move(reply)]() mutable {
             reply(response);
         });
+    });
+}
+
+void claim_bucket(CallPtr call, kafka::ClaimBucketRequest request,
+                  Reply<kafka::ClaimBucketResponse> reply) {
+    constexpr auto to_claim = kafka::right(kafka::ApiKey::claim_bucket, rights::Operation::alter,
+                                           rights::ResourceType::cluster);
+    if (deny_on_cluster(*call, to_claim, reply)) return;
+    const int32_t self = call->services.settings.id.value;
+    if (request.broker_id != self || !call->local.claim_bucket)
+        return reply({.error_code = kafka::ErrorCode::invalid_request,
+                      .error_message = "the request has reached broker " + std::to_string(self)});
+    call->local.claim_bucket([reply = std::move(reply)](const base::Status& status) mutable {
+        if (status.ok()) return reply({});
+        reply({.error_code = kafka::ErrorCode::invalid_config,
+               .error_message = base::message(status)});
     });
 }
 

@@ -1,5 +1,6 @@
 #include "common/kafka/messages/delete_records.h"
 
+#include "broker/backup_service.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/scatter.h"
 #include "broker/requests/resolve.h"
@@ -24,9 +25,7 @@ bool deletes(const config::ConfigView& configs, const std::string& topic) {
     return policy != std::vector<std::string>{"compact"};
 }
 
-}  // namespace
-
-void delete_records(CallPtr call, DeleteRecordsRequest request,
+void delete_at_once(const CallPtr& call, const DeleteRecordsRequest& request,
                     Reply<DeleteRecordsResponse> reply) {
     constexpr auto to_delete = kafka::right(kafka::ApiKey::delete_records,
                                             rights::Operation::remove, rights::ResourceType::topic);
@@ -59,6 +58,33 @@ void delete_records(CallPtr call, DeleteRecordsRequest request,
             }
             reply(response);
         });
+}
+
+/// A backup that has begun would miss the records, so the deletion waits for it until `deadline`.
+void delete_after_backup(CallPtr call, DeleteRecordsRequest request, base::InstantMs deadline,
+                         Reply<DeleteRecordsResponse> reply) {
+    constexpr std::chrono::milliseconds poll_interval{20};
+    io::Shard& shard = call->local.shard;
+    const BackupService* backups = call->services.backups;
+    if (backups == nullptr || shard.now() >= deadline || !backups->is_paused())
+        return delete_at_once(call, request, std::move(reply));
+    const auto timer = std::make_shared<std::unique_ptr<io::Timer>>();
+    *timer =
+        shard.after(poll_interval, [timer, call = std::move(call), request = std::move(request),
+                                    deadline, reply = std::move(reply)]() mutable {
+            const auto spent = std::move(*timer);
+            delete_after_backup(std::move(call), std::move(request), deadline, std::move(reply));
+        });
+}
+
+}  // namespace
+
+void delete_records(CallPtr call, DeleteRecordsRequest request,
+                    Reply<DeleteRecordsResponse> reply) {
+    constexpr int32_t max_wait_ms = 15'000;
+    const base::InstantMs deadline =
+        call->local.shard.now() + std::min(request.timeout_ms / 2, max_wait_ms);
+    delete_after_backup(std::move(call), std::move(request), deadline, std::move(reply));
 }
 
 }  // namespace broker::handlers

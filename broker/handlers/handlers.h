@@ -90,6 +90,7 @@ MOLDAU_HANDLER(describe_links, DescribeLinks)
 MOLDAU_HANDLER(alter_deleted_topic, AlterDeletedTopic)
 MOLDAU_HANDLER(describe_deleted_topics, DescribeDeletedTopics)
 MOLDAU_HANDLER(create_backup, CreateBackup)
+MOLDAU_HANDLER(claim_bucket, ClaimBucket)
 MOLDAU_HANDLER(describe_backups, DescribeBackups)
 MOLDAU_HANDLER(cut_backup, CutBackup)
 #undef MOLDAU_HANDLER

@@ -70,7 +70,9 @@ DescribeLogDirsResponse log_dirs_response(const Call& call, const DescribeLogDir
             {.partition_index = usage.id.index,
              .partition_size = static_cast<int64_t>(usage.bytes),
              .offset_lag = usage.lag,
-             .is_future_key = usage.is_future});
+             .is_future_key = usage.is_future,
+             .tier_bytes = usage.tier.bytes,
+             .lost_offsets = usage.tier.lost_offsets});
     }
     DescribeLogDirsResponse response;
     for (size_t i = 0; i < dirs.size(); ++i) {

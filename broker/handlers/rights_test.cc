@@ -305,6 +305,7 @@ std::vector<Row> rows() {
         row(describe_deleted_topics, 0, nothing, {cluster(Op::describe)}),
         row(create_backup, 0, nothing, {cluster(Op::alter)}),
         row(describe_backups, 0, nothing, {cluster(Op::describe)}),
+        row(claim_bucket, 0, nothing, {cluster(Op::alter)}),
         row(cut_backup, 0, nothing, {cluster(Op::cluster_action)}),
 
         row(describe_acls, 3, nothing, {cluster(Op::describe)}),
@@ -325,6 +326,7 @@ class IdleBackups final : public BackupService {
     kafka::DescribeBackupsResponse describe() const override { return {}; }
     void refresh(base::Function<void()> done) override { done(); }
     bool change_pause(const kafka::CutBackupRequest&) override { return true; }
+    bool is_paused() const override { return false; }
 };
 
 class HandlerRights : public testing::Test {

@@ -33,6 +33,8 @@ void add_partition(ShardFigures& to, const base::TopicPartition& id, bool writab
     out.bytes = partition->log().size_bytes();
     if (!partition->leading()) return;
     if (const auto tier = partition->tier().figures()) {
+        if (const int64_t bytes = partition->tier().usage().bytes; bytes >= 0)
+            out.tier_bytes = bytes;
         to.bucket.lag_bytes += tier->lag_bytes;
         to.bucket.write_failing_partitions += tier->writes_fail ? 1 : 0;
         to.bucket.read_failing_partitions += tier->reads_fail ? 1 : 0;
@@ -76,7 +78,12 @@ void add_groups(ShardFigures& to, const groups::Groups& groups) {
 void add_backups(BucketFigures& to, const BackupService& service) {
     const kafka::DescribeBackupsResponse backups = service.describe();
     to.backup_interval_ms = backups.interval_ms;
-    if (const auto* last = kafka::last_good_backup(backups)) to.last_backup_ms = last->time_ms;
+    if (const auto* last = kafka::last_backup(backups))
+        to.incomplete_partitions = last->incomplete_partitions;
+    if (const auto* good = kafka::last_good_backup(backups)) {
+        to.last_backup_ms = good->time_ms;
+        to.last_backup_bytes = good->bytes;
+    }
 }
 
 }  // namespace

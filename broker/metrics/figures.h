@@ -42,6 +42,7 @@ struct PartitionFigures {
     int64_t last_stable_offset_lag = 0;  // of the high watermark
     base::Offset open_transaction = -1;  // where the oldest began; -1: none is open
     uint64_t bytes = 0;
+    std::optional<int64_t> tier_bytes = {};  // only from the leader of a tiered partition
 };
 
 /// Where a consumer group stands in a partition.

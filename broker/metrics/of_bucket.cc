@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "broker/metrics/table.h"
+#include "common/metadata/tier.h"
 
 namespace broker::metrics {
 
@@ -10,7 +11,7 @@ namespace {
 template <auto figure>
 uint64_t bucket_total(const Scrape& s) {
     uint64_t total = 0;
-    for (const auto& shard : s.shards) total += shard->bucket.*figure;
+    for (const auto& shard : s.shards) total += static_cast<uint64_t>(shard->bucket.*figure);
     return total;
 }
 
@@ -36,19 +37,32 @@ void add_failing_tiers(const Scrape& s, Samples& to) {
     to.add(bucket_total<&BucketFigures::read_failing_partitions>(s), {"read"});
 }
 
+void add_tier_bytes(const Scrape& s, Samples& to) {
+    for (const auto& [id, figures] : s.here)
+        if (const auto topic = figures->tier_bytes ? s.image->topic(id.topic) : nullptr)
+            to.add(figures->tier_bytes.value_or(0), {topic->name, std::to_string(id.index)});
+}
+
 }  // namespace
 
 Section of_bucket() {
     using Of = BucketFigures;
     return {
-        "Tiered storage and backups",
+        "Tiered storage",
         {
+            {"moldau_tier_size_bytes",
+             Kind::gauge,
+             "bytes",
+             {"topic", "partition"},
+             "Size in the bucket of a tiered partition that this broker leads.",
+             add_tier_bytes},
             {"moldau_bucket_unusable",
              Kind::gauge,
              "",
              {},
              "1 if the last check of bucket.url has failed: the store is down, rejects the "
-             "credentials, or is not this cluster's. Also 1 if topics are tiered and this broker "
+             "credentials, or the bucket or the key is not the cluster's. Also 1 if topics are "
+             "tiered and this broker "
              "has no bucket.url.",
              add_bucket_unusable},
             {"moldau_tier_upload_lag_bytes",
@@ -63,7 +77,8 @@ Section of_bucket() {
              "partitions",
              {"operation"},
              "Led partitions whose last upload, deletion or commit has failed (write), or in which "
-             "a read found a missing, damaged or undecryptable object in the last minute (read).",
+             "a read found a missing, damaged or undecryptable object in the last minute, or "
+             "waited for a download that keeps failing (read).",
              add_failing_tiers},
             {"moldau_tier_uploaded_bytes_total",
              Kind::counter,
@@ -89,6 +104,38 @@ Section of_bucket() {
              {},
              "Memory that downloads use, of bucket.cache.bytes.",
              add_bucket_total<&Of::cached_bytes>},
+        }};
+}
+
+Section of_backups() {
+    using Of = BucketFigures;
+    return {
+        "Backups and deleted topics",
+        {
+            {"moldau_backup_last_size_bytes",
+             Kind::gauge,
+             "bytes",
+             {},
+             "The records that the last good backup restores.",
+             add_bucket_total<&Of::last_backup_bytes>},
+            {"moldau_backup_incomplete_partitions",
+             Kind::gauge,
+             "partitions",
+             {},
+             "Incomplete partitions of the last backup. A backup that has any is not good.",
+             add_bucket_total<&Of::incomplete_partitions>},
+            {"moldau_restore_remaining_bytes",
+             Kind::gauge,
+             "bytes",
+             {},
+             "Tiered records that a restored cluster has not copied from its backup yet.",
+             [](const Scrape& s, Samples& to) { to.add(metadata::source_bytes(*s.image)); }},
+            {"moldau_deleted_topics",
+             Kind::gauge,
+             "topics",
+             {},
+             "Topics that can be undeleted.",
+             [](const Scrape& s, Samples& to) { to.add(s.image->deleted_topics().size()); }},
             {"moldau_backup_last_timestamp_seconds",
              Kind::gauge,
              "seconds",

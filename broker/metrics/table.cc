@@ -46,9 +46,9 @@ ClientMetric labelled(const Metric& metric, const Samples::Labels& values) {
 
 const std::vector<Section>& table() {
     static const std::vector<Section> all{
-        of_partitions(),   of_logs(),        of_bucket(),       of_clients(),      of_security(),
-        of_certificates(), of_groups(),      of_share_groups(), of_transactions(), of_registry(),
-        of_links(),        of_controllers(), of_balancer(),     of_process()};
+        of_partitions(), of_logs(),         of_bucket(),      of_backups(),      of_clients(),
+        of_security(),   of_certificates(), of_groups(),      of_share_groups(), of_transactions(),
+        of_registry(),   of_links(),        of_controllers(), of_balancer(),     of_process()};
     return all;
 }
 

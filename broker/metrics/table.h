@@ -39,6 +39,7 @@ const std::vector<Section>& table();
 Section of_partitions();
 Section of_logs();
 Section of_bucket();
+Section of_backups();
 Section of_clients();
 Section of_security();
 Section of_certificates();

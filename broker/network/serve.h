@@ -102,6 +102,7 @@
     X(describe_deleted_topics, reads, DescribeDeletedTopics)                \
     X(create_backup, changes, CreateBackup)                                 \
     X(describe_backups, reads, DescribeBackups)                             \
+    X(claim_bucket, changes, ClaimBucket)                                   \
     X(cut_backup, changes, CutBackup)
 
 #define MOLDAU_SERVE(key, name) \

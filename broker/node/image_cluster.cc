@@ -1,5 +1,6 @@
 #include "broker/node/image_cluster.h"
 
+#include "common/config/bucket_options.h"
 #include "common/config/view.h"
 #include "common/metadata/deleted_topic.h"
 
@@ -69,6 +70,11 @@ std::optional<int64_t> ImageCluster::offsets_retention_ms() const {
     const auto* shared = image_->shared_configs();
     if (shared == nullptr) return std::nullopt;
     return config::ConfigView(shared->files).broker_int("offsets.retention.minutes") * 60'000;
+}
+
+base::RetentionPause ImageCluster::retention_pause() const {
+    const config::Configs no_file;
+    return config::retention_pause(config::ConfigView(*image_, metadata::kNoBroker, no_file));
 }
 
 }  // namespace broker

@@ -30,6 +30,7 @@ class ImageCluster final : public groups::Cluster {
         return settings_.share(image_, group);
     }
     std::optional<int64_t> offsets_retention_ms() const override;
+    base::RetentionPause retention_pause() const override;
 
   private:
     /// Hashes that are computed at most once for each image, when they are first needed.

@@ -173,7 +173,10 @@ base::Status Node::Parts::join() {
     monitor->enter(probes::Stage::recovering);
     RETURN_IF_ERROR(forget_clean_stop(*store));
     RETURN_IF_ERROR(keep_orphans(epoch));
-    tiers->start(member->cluster_id(), *follower);
+    const std::vector<base::Uuid> dir_ids = directories->log_dir_ids();
+    tiers->start(member->cluster_id(), epoch, *follower,
+                 BucketCheck::disk_at(settings.metadata_dir,
+                                      dir_ids.empty() ? base::Uuid() : dir_ids.front()));
     load_reporter = std::make_shared<LoadReporter>(
         LoadReporter::Dependencies{settings, home(), *shards, *disk, *partitions, *link},
         [this](const metadata::Image& image, Throttled::Inflows inflows) {

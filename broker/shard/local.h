@@ -79,6 +79,8 @@ struct Local {
     }
     std::function<LinkFiguresByName()> link_figures;  // unset until the links are open
     std::function<BucketFigures()> bucket_figures;    // likewise, for the bucket
+    /// See BucketCheck::claim(). The callback runs on this shard.
+    std::function<void(base::Function<void(base::Status)>)> claim_bucket;
     std::shared_ptr<audit::Trail> audit;  // shared by all shards; null: audit.enable is off
     uint64_t dropped_connections = 0;     // connections dropped for bad input
     /// Keyed by the kind of warning, so that a flood of connections can't fill the log.

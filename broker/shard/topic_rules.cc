@@ -105,6 +105,7 @@ replication::Partitions::Settings partition_settings(const config::ConfigView& c
     out.log.segment_jitter_ms = number("segment.jitter.ms");
     out.log.retention_ms = number("retention.ms");
     out.log.retention_bytes = number("retention.bytes");
+    out.log.retention_pause = config::retention_pause(configs);
     out.log.index_interval_bytes = static_cast<uint32_t>(number("index.interval.bytes"));
     out.log.segment_index_bytes = static_cast<uint32_t>(number("segment.index.bytes"));
     out.log.file_delete_delay_ms = number("file.delete.delay.ms");

@@ -2,6 +2,7 @@
 #include <memory>
 
 #include "broker/settings.h"
+#include "broker/tiering/backup_source.h"
 #include "common/io/object/store.h"
 #include "common/io/shard.h"
 #include "storage/tiering/key_ring.h"
@@ -15,6 +16,7 @@ struct BucketSetup {
     /// Unless `is_configured`, every call fails at once with kFailedPrecondition.
     std::unique_ptr<io::object::Store> store;
     tiering::KeyRing keys;
+    std::unique_ptr<BackupSource> source = nullptr;  // null unless `is_configured`
 
     /// Reads the files that the options name, but does not contact the store. kInvalidArgument
     /// names the option.

@@ -1,15 +1,16 @@
 #include "broker/tiering/tiers.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "broker/replicas/metadata_follower.h"
 #include "common/base/backoff.h"
 #include "common/config/bucket_options.h"
 #include "common/io/run_on.h"
+#include "common/metadata/bucket.h"
 #include "common/metadata/tier.h"
 #include "spdlog/spdlog.h"
-#include "storage/tiering/claim.h"
 #include "storage/tiering/context.h"
 #include "storage/tiering/names.h"
 
@@ -21,6 +22,11 @@ constexpr size_t kMaxUploadMemoryBytes = size_t{160} << 20;
 constexpr uint64_t kMinShardCacheBytes = uint64_t{32} << 20;
 constexpr std::chrono::milliseconds kBucketCheckInterval{10'000};
 constexpr base::Backoff kBucketCheckBackoff{500, kBucketCheckInterval.count()};
+/// A broker that starts waits a moment for the others' reports. These checks report no error.
+constexpr base::Backoff kAgreementBackoff{25, 2000};
+constexpr int kQuietChecks = 8;
+/// Longer than the pause between a partition's retries.
+constexpr base::InstantMs kShowTierErrorMs = 30'000;
 constexpr std::chrono::milliseconds kCommitTierTimeout{5000};
 /// An upload that began before its topic was removed has ended after this.
 constexpr base::InstantMs kLateUploadMs = 360'000;
@@ -36,7 +42,8 @@ bool has_tiered_topics(const metadata::Image& image) {
 class Tiers::OfShard final : public tiering::Committer {
   public:
     OfShard(Tiers& tiers, Local& local, io::Shards& threads, uint64_t cache_bytes)
-        : bucket(*tiers.setup_.store, tiers.setup_.keys, threads, local.shard),
+        : bucket(*tiers.setup_.store, std::bind_front(&OfShard::get_source, this),
+                 tiers.setup_.keys, threads, local.shard),
           cache(bucket, local.shard, cache_bytes),
           context{local.shard,
                   bucket,
@@ -46,10 +53,19 @@ class Tiers::OfShard final : public tiering::Committer {
                   [&random = local.random] { return random(); }},
           tiers_(tiers) {
         local.bucket_figures = [this] { return figures(); };
+        local.claim_bucket = [this](base::Function<void(base::Status)> done) {
+            claim(std::move(done));
+        };
+        context.on_lasting_failure = [&tiers](std::string text) {
+            tiers.first_.shard.post([&tiers, text = std::move(text)]() mutable {
+                tiers.tier_error_ = std::move(text);
+                tiers.tier_failed_at_ = tiers.first_.shard.now();
+            });
+        };
     }
 
     void read_bucket_id(base::Function<void(base::Result<int64_t>)> done) override {
-        tiers_.claim(std::nullopt, context.shard, std::move(done));
+        tiers_.check_.read_id(std::nullopt, context.shard, std::move(done));
     }
 
     void commit(const tiering::Leadership& leadership, const base::Tier& tier,
@@ -77,12 +93,31 @@ class Tiers::OfShard final : public tiering::Committer {
     bool is_stopped = false;
 
   private:
+    void get_source(const std::string& key, io::object::Range range,
+                    BackupSource::Done done) const {
+        if (tiers_.setup_.source) tiers_.setup_.source->get(key, range, std::move(done));
+        else done(base::precondition("this broker has no bucket.url"));
+    }
+
+    void claim(base::Function<void(base::Status)> done) {
+        auto reply = [this, done = std::move(done)](const base::Status& status) mutable {
+            context.shard.post([status, done = std::move(done)]() mutable { done(status); });
+        };
+        tiers_.first_.shard.post(
+            [this, reply = std::move(reply)]() mutable { tiers_.check_.claim(std::move(reply)); });
+    }
+
     BucketFigures figures() const {
-        return {.error = context.shard.index() == 0 ? tiers_.error_ : "",
-                .uploaded_bytes = context.uploaded_bytes,
-                .downloaded_bytes = cache.downloaded_bytes(),
-                .failed_downloads = cache.failed_downloads(),
-                .cached_bytes = cache.used_bytes()};
+        BucketFigures out{.uploaded_bytes = context.uploaded_bytes,
+                          .downloaded_bytes = cache.downloaded_bytes(),
+                          .failed_downloads = cache.failed_downloads(),
+                          .cached_bytes = cache.used_bytes()};
+        if (context.shard.index() != 0) return out;
+        out.error = tiers_.error_;
+        out.disk_status = tiers_.check_.disk_status();
+        if (context.shard.now() - tiers_.tier_failed_at_ < kShowTierErrorMs)
+            out.tier_error = tiers_.tier_error_;
+        return out;
     }
 
     Tiers& tiers_;
@@ -94,7 +129,8 @@ Tiers::Tiers(BucketSetup setup, const Settings& settings, io::Shards& shards,
       setup_(std::move(setup)),
       self_(settings.id),
       first_(*locals.front()),
-      controller_(controller) {
+      controller_(controller),
+      check_(setup_, settings, first_, controller, [this] { return context(0).random(); }) {
     const auto cache_bytes = static_cast<uint64_t>(
         config::ConfigView(settings.static_configs).broker_int(config::bucket_cache_bytes));
     for (const auto& local : locals)
@@ -107,10 +143,15 @@ Tiers::~Tiers() = default;
 
 tiering::Context& Tiers::context(size_t shard) { return shards_[shard]->context; }
 
-void Tiers::start(const std::string& cluster_id, MetadataFollower& metadata) {
-    cluster_id_ = cluster_id;
+void Tiers::start(const std::string& cluster_id, int64_t epoch, MetadataFollower& metadata,
+                  const std::optional<BucketCheck::Disk>& disk) {
     metadata_ = &metadata;
-    first_.shard.post([this] { check_bucket(); });
+    check_.start(cluster_id, disk);
+    first_.shard.post([this, epoch] {
+        metadata_->when_at(epoch, first_.shard, [this] {
+            if (!stopped_) check_bucket();
+        });
+    });
 }
 
 void Tiers::stop() {
@@ -124,48 +165,39 @@ void Tiers::stop() {
             shard->cache.stop();
         });
     setup_.store->stop();
+    if (setup_.source) setup_.source->stop();
     if (setup_.threads) setup_.threads->stop();
 }
 
-void Tiers::claim(std::optional<int64_t> new_id, io::Shard& shard,
-                  base::Function<void(base::Result<int64_t>)> done) {
-    tiering::claim_bucket(*setup_.store, cluster_id_, new_id,
-                          [&shard, done = std::move(done)](base::Result<int64_t> id) mutable {
-                              shard.post([done = std::move(done), id = std::move(id)]() mutable {
-                                  done(std::move(id));
-                              });
-                          });
+void Tiers::check_bucket() {
+    check_.run([this](base::Result<int64_t> id) { bucket_checked(std::move(id)); });
 }
 
-void Tiers::check_bucket() {
-    std::optional<int64_t> new_id;
-    // A folder that has had the claim and lacks it now is not mounted.
-    if (!has_seen_claim_ && !metadata::bucket_in_use(*first_.image))
-        new_id = static_cast<int64_t>(context(0).random() >> 1U);
-    claim(new_id, first_.shard,
-          [this](base::Result<int64_t> id) { bucket_checked(std::move(id)); });
+void Tiers::report_failed_check(const base::Status& status) {
+    const bool waits = absl::IsAborted(status);
+    const int64_t delay_ms =
+        (waits ? kAgreementBackoff : kBucketCheckBackoff).delay_ms(failed_checks_++);
+    schedule_check(std::chrono::milliseconds(delay_ms));
+    if (waits && failed_checks_ <= kQuietChecks && error_.empty()) return;
+    if (error_.empty())
+        spdlog::log(waits ? spdlog::level::warn : spdlog::level::err,
+                    "bucket unusable, nothing is uploaded meanwhile: {}", base::message(status));
+    error_ = base::message(status);
 }
 
 void Tiers::bucket_checked(base::Result<int64_t> id) {
     if (stopped_) return;
-    has_seen_claim_ = has_seen_claim_ || id.ok();
     const metadata::Image& image = *first_.image;
-    if (const auto in_use = metadata::bucket_in_use(image); id.ok() && in_use && *in_use != *id)
-        id = base::precondition(fmt::format(
-            "the cluster's records are in another bucket, whose {} has bucket.id={}; all brokers "
-            "need the same bucket.url, and a folder must be shared",
-            tiering::claim_key, *in_use));
+    // A partition waits while there is no verdict, but counts an error as its own failure.
+    std::optional<base::Result<int64_t>> verdict;
+    if (!absl::IsAborted(id.status())) verdict = id;
     for (const auto& shard : shards_)
-        shard->context.shard.post([&context = shard->context, id] { context.bucket_id = id; });
-    if (!id.ok() && (setup_.is_configured || has_tiered_topics(image))) {
-        error_ = base::message(id.status());
-        if (failed_checks_ == 0)
-            spdlog::error("bucket unusable, nothing is uploaded meanwhile: {}", error_);
-        return schedule_check(
-            std::chrono::milliseconds(kBucketCheckBackoff.delay_ms(failed_checks_++)));
-    }
-    error_.clear();
-    if (std::exchange(failed_checks_, 0) > 0 && id.ok()) spdlog::info("bucket usable again");
+        shard->context.shard.post(
+            [&context = shard->context, verdict] { context.bucket_id = verdict; });
+    if (!id.ok() && (setup_.is_configured || has_tiered_topics(image)))
+        return report_failed_check(id.status());
+    failed_checks_ = 0;
+    if (!std::exchange(error_, {}).empty() && id.ok()) spdlog::info("bucket usable again");
     std::erase_if(emptied_at_,
                   [&](const auto& one) { return !image.tier_removals().contains(one.first); });
     std::vector<base::TopicId> due;

@@ -7,7 +7,7 @@
 
 #include "broker/membership/controller_link.h"
 #include "broker/shard/local.h"
-#include "broker/tiering/bucket_setup.h"
+#include "broker/tiering/bucket_check.h"
 #include "common/io/memory_budget.h"
 
 namespace tiering {
@@ -28,8 +28,10 @@ class Tiers {
     ~Tiers();
 
     tiering::Context& context(size_t shard);
-    /// Call before any partition is opened.
-    void start(const std::string& cluster_id, MetadataFollower&);
+    /// Call before any partition is opened. The checks begin once the metadata has the broker's
+    /// `epoch`.
+    void start(const std::string& cluster_id, int64_t epoch, MetadataFollower&,
+               const std::optional<BucketCheck::Disk>&);
     /// Blocks; must not be called on a shard.
     void stop();
 
@@ -37,12 +39,11 @@ class Tiers {
     class OfShard;
 
     // On the first shard.
-    void claim(std::optional<int64_t> new_id, io::Shard&,
-               base::Function<void(base::Result<int64_t>)> done);
     void check_bucket();
     void bucket_checked(base::Result<int64_t> id);
     /// Deletes the objects of these topics, one after the other, and then waits for the next check.
     void remove_topics(std::vector<base::TopicId>);
+    void report_failed_check(const base::Status&);
     void topic_emptied(const base::TopicId&);
     void schedule_check(std::chrono::milliseconds delay);
 
@@ -52,14 +53,15 @@ class Tiers {
     const Local& first_;
     ControllerLink& controller_;
     MetadataFollower* metadata_ = nullptr;
-    std::string cluster_id_;
     std::vector<std::unique_ptr<OfShard>> shards_;
     // On the first shard.
+    BucketCheck check_;
     std::unique_ptr<io::Timer> check_timer_;
     std::map<base::TopicId, base::InstantMs> emptied_at_;  // of removed topics
     int failed_checks_ = 0;                                // in a row
     std::string error_;                                    // of the last check
-    bool has_seen_claim_ = false;
+    std::string tier_error_;  // the last lasting failure of any partition
+    base::InstantMs tier_failed_at_ = 0;
     bool stopped_ = false;
 };
 

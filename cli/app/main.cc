@@ -34,6 +34,7 @@ void add_commands(CLI::App& app, cli::Chosen& chosen) {
     cli::add_link(app, chosen);
     cli::add_backup(app, chosen);
     cli::add_restore(app, chosen);
+    cli::add_bucket(app, chosen);
     cli::add_controller(app, chosen);
     cli::add_user(app, chosen);
     cli::add_token(app, chosen);

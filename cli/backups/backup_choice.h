@@ -3,6 +3,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include "broker/backup/open_bucket.h"
 #include "cli/node/configuration.h"
@@ -16,6 +17,10 @@ namespace cli {
 struct BackupChoice {
     Configuration configuration;  // has the credentials and the keys
     std::string url;              // empty: the configuration's bucket.url
+    /// If the backups' store is not the configuration's: a file with its bucket.* options, and
+    /// KEY=VALUE over those.
+    std::string store_file;
+    std::vector<std::string> store_options;
     std::string backup = "latest";
 
     base::Result<std::unique_ptr<broker::OpenBucket>> open() const;
@@ -26,8 +31,8 @@ struct BackupChoice {
 /// "backup 7 of cluster X, as of 2026-03-01T14:30:00Z"
 std::string backup_text(const backup::Manifest&);
 Json backup_json(const kafka::BackupSummary&);
-/// Empty unless the backup lacks records.
-std::string incomplete_warning(const backup::Manifest&);
+/// Names the first incomplete partitions.
+std::vector<std::string> incomplete_warnings(const backup::Manifest&);
 
 /// Shows how much of a backup has been read.
 class ReadProgress {

@@ -1,6 +1,7 @@
 #include "cli/backups/topic_restore.h"
 
 #include <algorithm>
+#include <mutex>
 #include <utility>
 
 #include "cli/cluster/alter_configs.h"
@@ -43,20 +44,36 @@ InputRecord restored_record(const kafka::Record& record, base::PartitionIndex pa
 
 base::Status check_deliveries(const RecordSender& sender) {
     const Deliveries& deliveries = sender.deliveries();
+    RETURN_IF_ERROR(sender.stall());
     return deliveries.failed == 0 ? base::ok()
                                   : rd_failure(deliveries.first_error, "can't write a record");
 }
 
-base::Result<int64_t> send_restored_records(const TopicRestore& restore, backup::Objects& objects,
-                                            const Common& common, const backup::OnBytes& on_bytes) {
+base::Result<TopicRestore::Result> send_restored_records(const TopicRestore& restore,
+                                                         const TopicRestore::Source& source,
+                                                         const Common& common,
+                                                         const backup::OnBytes& on_bytes) {
     RdConfig config(common);
-    config.set("enable.idempotence", "true")
-        .set("compression.type", "lz4")
-        .set("message.timeout.ms", std::to_string(common.timeout().count()));
+    config.set("enable.idempotence", "true").set("compression.type", "lz4");
     RecordSender sender(restore.topic.name);
-    RETURN_IF_ERROR(sender.open(std::move(config)));
+    RETURN_IF_ERROR(sender.open_patient(std::move(config), common.timeout()));
+    TopicRestore::Result result;
+    std::mutex gaps_mutex;
     for (int p = 0; p < restore.index.partitions_size(); ++p) {
-        const backup::PartitionReader reader(objects, restore.index.partitions(p), on_bytes);
+        const auto on_gap = [&](const backup::Chunk& chunk,
+                                const base::Status& cause) -> base::Status {
+            ASSIGN_OR_RETURN(
+                const auto gap,
+                backup::describe_gap(source.objects, source.manifest,
+                                     restore.name + "-" + std::to_string(p), chunk, cause));
+            if (!source.accepts_gaps)
+                return base::data_loss("can't restore " + gap + backup::accept_gaps_advice);
+            const std::lock_guard lock(gaps_mutex);
+            result.gaps.insert(gap);
+            return base::ok();
+        };
+        const backup::PartitionReader reader(source.objects, restore.index.partitions(p), on_bytes,
+                                             on_gap);
         RETURN_IF_ERROR(reader.read_committed([&](const kafka::Record& record) {
             RETURN_IF_ERROR(check_deliveries(sender));
             return sender.send(restored_record(record, p), record.offset);
@@ -64,7 +81,8 @@ base::Result<int64_t> send_restored_records(const TopicRestore& restore, backup:
     }
     sender.flush();
     RETURN_IF_ERROR(check_deliveries(sender));
-    return sender.deliveries().produced;
+    result.records = sender.deliveries().produced;
+    return result;
 }
 
 base::Status set_final_options(const NewTopic& topic, const Common& common) {
@@ -90,6 +108,10 @@ base::Result<TopicRestore> TopicRestore::plan(backup::Objects& objects,
     if (entry == nullptr || !old)
         return base::not_found("backup " + std::to_string(manifest.id()) + " has no topic '" +
                                name + "'\nAn earlier one may have it: choose one with --backup.");
+    if (entry->is_excluded())
+        return base::not_found("topic '" + name + "' is excluded from backup " +
+                               std::to_string(manifest.id()) +
+                               " by backup.topics.include or backup.topics.exclude");
     if (!metadata::topic_policy(*old).clients_may_write())
         return base::precondition(
             name + " is an internal topic, which is restored only with the whole cluster");
@@ -101,7 +123,8 @@ base::Result<TopicRestore> TopicRestore::plan(backup::Objects& objects,
                                     "is left from a restore that was interrupted.");
     const size_t replicas =
         std::min(old->partitions.front()->max_min_isr(), metadata.brokers.size());
-    TopicRestore out{.index = {},
+    TopicRestore out{.name = name,
+                     .index = {},
                      .bytes = entry->bytes(),
                      .topic = {new_name, entry->partitions(), static_cast<int16_t>(replicas)}};
     ASSIGN_OR_RETURN(out.index, backup::read_index(objects, *entry));
@@ -114,8 +137,8 @@ base::Result<TopicRestore> TopicRestore::plan(backup::Objects& objects,
     return out;
 }
 
-base::Result<int64_t> TopicRestore::run(backup::Objects& objects, const Common& common,
-                                        const backup::OnBytes& on_bytes) const {
+base::Result<TopicRestore::Result> TopicRestore::run(const Source& source, const Common& common,
+                                                     const backup::OnBytes& on_bytes) const {
     NewTopic permissive = topic;
     std::erase_if(permissive.configs,
                   [](const KeyValue& one) { return kOptionsDuringRestore.contains(one.first); });
@@ -125,7 +148,7 @@ base::Result<int64_t> TopicRestore::run(backup::Objects& objects, const Common& 
     RETURN_IF_ERROR(create_topic(client, permissive).status());
     base::Status status = client.retry([&] { return check_topic_ready(client, topic.name); });
     const auto records =
-        status.ok() ? send_restored_records(*this, objects, common, on_bytes) : status;
+        status.ok() ? send_restored_records(*this, source, common, on_bytes) : status;
     status = records.ok() ? set_final_options(topic, common) : records.status();
     if (status.ok()) return *records;
     return base::Status(status.code(), base::message(status) + "\nTopic '" + topic.name +

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -10,6 +11,17 @@ namespace cli {
 
 /// One topic of a backup, and the topic of a running cluster that gets its committed records.
 struct TopicRestore {
+    struct Source {
+        backup::Objects& objects;
+        const backup::Manifest& manifest;
+        bool accepts_gaps = false;
+    };
+    struct Result {
+        int64_t records = 0;
+        std::set<std::string> gaps;
+    };
+
+    std::string name;  // in the backup
     backup::TopicIndex index;
     uint64_t bytes = 0;
     NewTopic topic;  // with the options that it has in the end
@@ -19,8 +31,7 @@ struct TopicRestore {
     static base::Result<TopicRestore> plan(backup::Objects&, const backup::Manifest&, KafkaClient&,
                                            const std::string& name, const std::string& new_name,
                                            const std::vector<std::string>& overrides);
-    /// Returns the number of records.
-    base::Result<int64_t> run(backup::Objects&, const Common&, const backup::OnBytes&) const;
+    base::Result<Result> run(const Source&, const Common&, const backup::OnBytes&) const;
 };
 
 }  // namespace cli

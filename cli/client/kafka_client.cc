@@ -1,8 +1,10 @@
 #include "cli/client/kafka_client.h"
 
+#include "common/kafka/messages/deleted_topics.h"
 #include "common/kafka/messages/describe_cluster.h"
 #include "common/kafka/messages/find_coordinator.h"
 #include "common/kafka_client/transport.h"
+#include "common/security/rights/acls.h"
 
 namespace cli {
 namespace {
@@ -297,10 +299,8 @@ base::Result<kafka::MetadataResponse::MetadataResponseTopic> KafkaClient::topic(
             return base::internal("the broker did not answer for the topic '" + name + "'");
         Topic& topic = answer.topics.front();
         if (topic.error_code == kafka::ErrorCode::unknown_topic_or_partition)
-            return base::not_found("there is no topic '" + name +
-                                   "'\nTo see all: moldau topic list. To make it: moldau topic "
-                                   "create " +
-                                   name);
+            return base::not_found("there is no topic '" + name + "'\n" +
+                                   missing_topic_advice(name));
         RETURN_IF_ERROR(
             check_access(topic.error_code, "topic '" + name + "'", "DESCRIBE on this TOPIC"));
         std::sort(
@@ -308,6 +308,30 @@ base::Result<kafka::MetadataResponse::MetadataResponseTopic> KafkaClient::topic(
             [](const auto& a, const auto& b) { return a.partition_index < b.partition_index; });
         return std::move(topic);
     });
+}
+
+bool KafkaClient::is_known_as_deleted(const std::string& name) {
+    const Deadline soon = deadline_within(std::chrono::seconds(2));
+    const auto broker = any();
+    if (!broker.ok() || !(*broker)->serves(kafka::ApiKey::describe_deleted_topics)) return false;
+    // The right is checked first, to keep a denial out of the audit trail.
+    kafka::DescribeClusterRequest request;
+    request.include_cluster_authorized_operations = true;
+    const auto cluster = (*broker)->call<kafka::DescribeClusterResponse>(request, soon);
+    if (cluster.ok() &&
+        (cluster->cluster_authorized_operations & rights::bit(rights::Operation::describe)) == 0)
+        return false;
+    const auto deleted = cluster.ok() ? (*broker)->call<kafka::DescribeDeletedTopicsResponse>(
+                                            kafka::DescribeDeletedTopicsRequest{name}, soon)
+                                      : cluster.status();
+    if (!deleted.ok()) disconnect();
+    return deleted.ok() && !deleted->topics.empty();
+}
+
+std::string KafkaClient::missing_topic_advice(const std::string& name) {
+    if (is_known_as_deleted(name))
+        return "It was deleted. To bring it back: moldau topic undelete " + name;
+    return "To see all: moldau topic list. To make it: moldau topic create " + name;
 }
 
 base::Result<Connection*> KafkaClient::broker(int32_t id) {

@@ -212,6 +212,9 @@ class KafkaClient {
     static base::Status status_of(const base::Result<T>& result) {
         return result.status();
     }
+    /// False also if the user may not know.
+    bool is_known_as_deleted(const std::string& name);
+    std::string missing_topic_advice(const std::string& name);
     base::Status gave_up(const base::Status& last) const;
 
     std::vector<Endpoint> bootstrap_;

@@ -20,16 +20,11 @@
 #include "common/base/contains.h"
 #include "common/base/file.h"
 #include "common/io/descriptor.h"
+#include "common/io/host.h"
 #include "common/io/watchdog.h"
 
 namespace cli::local {
 namespace {
-
-std::string boot_id() {
-    std::string id = base::read_file("/proc/sys/kernel/random/boot_id").value_or("");
-    while (!id.empty() && id.back() == '\n') id.pop_back();
-    return id;
-}
 
 /// The parts of /proc/PID/stat that matter here: see proc(5).
 struct Stat {
@@ -144,7 +139,7 @@ std::vector<std::string> environment_of(const Launch& how) {
 std::optional<Process> Process::running(pid_t pid) {
     const auto stat = read_stat(pid);
     if (!stat || stat->gone()) return std::nullopt;
-    return Process{pid, stat->start_ticks, boot_id()};
+    return Process{pid, stat->start_ticks, io::boot_id()};
 }
 
 std::string Process::text() const {
@@ -161,7 +156,7 @@ std::optional<Process> Process::parse(const std::string& text) {
 std::optional<Look> look(const Process& process) {
     const auto stat = read_stat(process.pid);
     if (!stat || stat->gone() || stat->start_ticks != process.start_ticks ||
-        boot_id() != process.boot)
+        io::boot_id() != process.boot)
         return std::nullopt;
     Look out;
     out.paused = stat->state == 'T';
@@ -250,7 +245,7 @@ base::Result<Process> launch(const Launch& how) {
     if (error != 0)
         return base::internal("can't start " + how.arguments[0] + ": " + std::strerror(error));
     // A process that has ended already is named all the same: it shows as gone.
-    return Process::running(pid).value_or(Process{pid, 0, boot_id()});
+    return Process::running(pid).value_or(Process{pid, 0, io::boot_id()});
 }
 
 std::optional<int> exit_code_of_child(const Process& process) {

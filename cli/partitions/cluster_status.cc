@@ -54,6 +54,9 @@ void add_backups(const Survey& survey, Health& health) {
     for (const Witness& broker : survey.witnesses)
         if (broker.backups.ok() && !broker.backups->bucket_error.empty())
             brokers_by_error[broker.backups->bucket_error] += broker.address.text() + ", ";
+    for (const Witness& broker : survey.witnesses)
+        if (broker.backups.ok() && backups->tier_error.empty())
+            backups->tier_error = broker.backups->tier_error;
     backups->bucket_error = absl::StrJoin(
         brokers_by_error, "; ",
         [](std::string* out, const auto& entry) { *out += "at " + entry.second + entry.first; });

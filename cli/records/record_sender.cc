@@ -1,10 +1,24 @@
 #include "cli/records/record_sender.h"
 
+#include <algorithm>
+
 namespace cli {
 namespace {
 
+void note_progress(Deliveries& deliveries, int delay_ms) {
+    deliveries.progress_at =
+        std::max(deliveries.progress_at,
+                 std::chrono::steady_clock::now() + std::chrono::milliseconds(delay_ms));
+}
+
+void note_throttle(rd_kafka_t* /*producer*/, const char* /*broker*/, int32_t /*id*/,
+                   int throttle_ms, void* opaque) {
+    note_progress(*static_cast<Deliveries*>(opaque), throttle_ms);
+}
+
 void count_delivery(rd_kafka_t* /*producer*/, const rd_kafka_message_t* message, void* opaque) {
     Deliveries& deliveries = *static_cast<Deliveries*>(opaque);
+    note_progress(deliveries, 0);
     if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) {
         ++deliveries.produced;
         ++deliveries.by_partition[message->partition];
@@ -34,18 +48,39 @@ base::Status RecordSender::open(RdConfig config) {
     return base::ok();
 }
 
-base::Status RecordSender::send(const InputRecord& record, int64_t line) {
-    constexpr int pause_ms = 100;
-    while (true) {
-        const rd_kafka_resp_err_t error = enqueue(record, line);
-        const bool full = error == RD_KAFKA_RESP_ERR__QUEUE_FULL;
-        rd_kafka_poll(producer_.get(), full ? pause_ms : 0);
-        if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return base::ok();
-        if (!full) return rd_failure(error, "can't send it");
-    }
+base::Status RecordSender::open_patient(RdConfig config, std::chrono::milliseconds max_stall) {
+    max_stall_ = max_stall;
+    config.set("message.timeout.ms", "0");
+    rd_kafka_conf_set_throttle_cb(config.raw(), note_throttle);
+    return open(std::move(config));
 }
 
-void RecordSender::flush() { rd_kafka_flush(producer_.get(), -1); }
+bool RecordSender::wait(std::chrono::steady_clock::time_point since) {
+    constexpr int pause_ms = 100;
+    rd_kafka_poll(producer_.get(), pause_ms);
+    const auto idle = std::chrono::steady_clock::now() - std::max(since, deliveries_.progress_at);
+    if (max_stall_ && idle > *max_stall_)
+        stall_ = absl::DeadlineExceededError("no record was acknowledged within --timeout");
+    return stall_.ok();
+}
+
+base::Status RecordSender::send(const InputRecord& record, int64_t line) {
+    rd_kafka_resp_err_t error = enqueue(record, line);
+    if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL)
+        for (const auto since = std::chrono::steady_clock::now();
+             error == RD_KAFKA_RESP_ERR__QUEUE_FULL && wait(since);)
+            error = enqueue(record, line);
+    rd_kafka_poll(producer_.get(), 0);
+    RETURN_IF_ERROR(stall_);
+    return error == RD_KAFKA_RESP_ERR_NO_ERROR ? base::ok() : rd_failure(error, "can't send it");
+}
+
+void RecordSender::flush() {
+    const auto since = std::chrono::steady_clock::now();
+    while (max_stall_ && rd_kafka_outq_len(producer_.get()) > 0)
+        if (!wait(since)) return;
+    rd_kafka_flush(producer_.get(), -1);
+}
 
 rd_kafka_resp_err_t RecordSender::enqueue(const InputRecord& record, int64_t line) {
     RdHeaders headers(record.headers.empty() ? nullptr

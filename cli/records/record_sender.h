@@ -1,6 +1,8 @@
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "cli/client/rdkafka.h"
@@ -16,6 +18,8 @@ struct Deliveries {
     rd_kafka_resp_err_t first_error = RD_KAFKA_RESP_ERR_NO_ERROR;
     bool first_failure_has_key = false;
     int64_t first_failed_line = 0;
+    /// Of the last outcome, or the end of the last throttle.
+    std::chrono::steady_clock::time_point progress_at;
 };
 
 /// Produces to one topic through a bounded queue. It partitions keys as Java's producer does, and
@@ -29,6 +33,11 @@ class RecordSender {
     RecordSender& operator=(const RecordSender&) = delete;
 
     base::Status open(RdConfig config);
+    /// Records wait in the queue for any time, as under a quota. It gives up only if none has an
+    /// outcome for `max_stall`.
+    base::Status open_patient(RdConfig config, std::chrono::milliseconds max_stall);
+    /// An error once it has given up.
+    const base::Status& stall() const { return stall_; }
     /// Blocks while the queue is full.
     base::Status send(const InputRecord& record, int64_t line);
     /// Waits until each record is acknowledged or has failed, at the latest after
@@ -37,9 +46,13 @@ class RecordSender {
     const Deliveries& deliveries() const { return deliveries_; }
 
   private:
+    /// Serves callbacks for a moment. False once the sender has stalled.
+    bool wait(std::chrono::steady_clock::time_point since);
     rd_kafka_resp_err_t enqueue(const InputRecord& record, int64_t line);
 
     std::string topic_;
+    std::optional<std::chrono::milliseconds> max_stall_;
+    base::Status stall_;
     Deliveries deliveries_;  // outlives the producer, whose callback updates it
     RdKafka producer_;
 };

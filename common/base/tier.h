@@ -5,6 +5,7 @@
 #include <string>
 
 #include "common/base/ids.h"
+#include "common/base/retention_pause.h"
 #include "common/base/time.h"
 
 namespace base {
@@ -19,6 +20,7 @@ struct Tier {
     LeaderEpoch last_epoch = -1;  // of the batch that ends at `end`
     int64_t bucket_id = 0;        // of the bucket that has the manifest
     std::string manifest = {};    // the object's name; empty: there are no objects
+    int64_t source_bytes = 0;     // of its records that are still only in a backup
 
     bool has_records() const { return start < end; }
     /// Offsets below this are in the bucket, or deleted.
@@ -44,6 +46,8 @@ struct TierConfig {
     int64_t retention_bytes = -1;
     InstantMs fetch_wait_ms = 500;         // remote.fetch.max.wait.ms
     InstantMs search_timeout_ms = 30'000;  // remote.list.offsets.request.timeout.ms
+    RetentionPause retention_pause = {};
+    bool accepts_gaps = false;  // restore.accept.gaps
 };
 
 }  // namespace base

@@ -1,8 +1,12 @@
 #include "common/config/bucket_options.h"
 
+#include "common/config/view.h"
+
 namespace config {
 
-std::vector<base::Option> bucket_options() {
+namespace {
+
+std::vector<base::Option> store_options() {
     using namespace base::option;
     using enum base::OptionScope;
     return {
@@ -26,11 +30,24 @@ std::vector<base::Option> bucket_options() {
                "The URL of an S3-compatible server, such as https://minio:9000. Empty: Amazon S3.")
             .own(),
         string(bucket_region, "us-east-1", "The region of the S3 bucket.").own(),
+        string(bucket_addressing, "auto",
+               "Whether requests name the bucket in their path or in their host. auto: in the host "
+               "for Amazon S3, and in the path for bucket.endpoint.")
+            .one_of({"auto", "path", "virtual-host"})
+            .own(),
+        string(bucket_sse, "default",
+               "The server-side encryption that each upload requests. default: the bucket's own.")
+            .one_of({"default", "AES256", "aws:kms"})
+            .own(),
+        string(bucket_sse_kms_key_id, "",
+               "The id or ARN of the key for bucket.sse=aws:kms. Empty: the store chooses it.")
+            .own(),
         string(bucket_credentials, "file",
                "Where the credentials for S3 are. file: in bucket.credentials.file. environment: "
                "in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. web-identity: they are requested "
-               "with AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE.")
-            .one_of({"file", "environment", "web-identity"})
+               "with AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE. container: the role of an ECS "
+               "task, or of EKS Pod Identity. instance: the role of an EC2 instance.")
+            .one_of({"file", "environment", "web-identity", "container", "instance"})
             .own(),
         string(bucket_credentials_file, "",
                "A file with the lines aws_access_key_id=ID and aws_secret_access_key=KEY. It is "
@@ -50,6 +67,28 @@ std::vector<base::Option> bucket_options() {
               "of it.")
             .at_least(0)
             .own(),
+    };
+}
+
+std::vector<base::Option> backup_options() {
+    using namespace base::option;
+    using enum base::OptionScope;
+    return {
+        int64(backup_check_interval_ms, int64_t{7} * 24 * 3600 * 1000,
+              "Each backup downloads and checks a share of its older objects, so that all are "
+              "checked within this time. Damaged ones are copied again. 0: it checks all.")
+            .at_least(0)
+            .in(cluster)
+            .own(),
+        list(backup_topics_include, "*",
+             "The topics whose records are backed up; * matches any text. Internal topics always "
+             "are.")
+            .in(cluster)
+            .own(),
+        list(backup_topics_exclude, "",
+             "Those of them that are not. A restore creates such topics without records.")
+            .in(cluster)
+            .own(),
         int64(backup_interval_ms, 0,
               "The time between scheduled backups, which need bucket.url and bucket.key.file. 0: "
               "there is no schedule.")
@@ -63,6 +102,44 @@ std::vector<base::Option> bucket_options() {
             .in(cluster)
             .own(),
     };
+}
+
+std::vector<base::Option> restore_options() {
+    using namespace base::option;
+    using enum base::OptionScope;
+    return {
+        boolean(restore_accept_gaps, false,
+                "Whether a restored cluster gives up tiered records whose object in the backup is "
+                "missing or damaged. Otherwise reading them fails.")
+            .in(cluster)
+            .own(),
+        int64(retention_pause_start_ms, 0,
+              "The time from this Unix time to retention.pause.end.ms does not count towards the "
+              "age of earlier records and offsets. A restore sets it to the time of its backup.")
+            .at_least(0)
+            .in(cluster)
+            .own(),
+        int64(retention_pause_end_ms, 0,
+              "See retention.pause.start.ms. A restore sets it to the time when it ends. 0: there "
+              "is no pause.")
+            .at_least(0)
+            .in(cluster)
+            .own(),
+    };
+}
+
+}  // namespace
+
+base::RetentionPause retention_pause(const ConfigView& configs) {
+    return {configs.broker_int(retention_pause_start_ms),
+            configs.broker_int(retention_pause_end_ms)};
+}
+
+std::vector<base::Option> bucket_options() {
+    std::vector<base::Option> all = store_options();
+    for (const auto& more : {backup_options(), restore_options()})
+        all.insert(all.end(), more.begin(), more.end());
+    return all;
 }
 
 std::vector<base::Option> tiered_topic_options() {

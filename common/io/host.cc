@@ -68,6 +68,12 @@ std::optional<T> lowest_limit(const std::string& root, const std::string& contro
 
 }  // namespace
 
+std::string boot_id() {
+    std::string id;
+    std::ifstream("/proc/sys/kernel/random/boot_id") >> id;
+    return id;
+}
+
 std::string host_name() {
     std::array<char, 256> name{};
     if (::gethostname(name.data(), name.size() - 1) != 0 || name[0] == '\0') return "localhost";

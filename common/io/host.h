@@ -7,6 +7,8 @@ namespace io {
 
 /// The name of this machine, as `hostname` prints it; "localhost" if it has none.
 std::string host_name();
+/// Differs after every boot of every machine; empty if it is unknown.
+std::string boot_id();
 /// HOST:PORT, with an IPv6 address in brackets.
 std::string host_port(const std::string& host, uint16_t port);
 /// The host of that: "10.0.0.7" of "10.0.0.7:41234", "::1" of "[::1]:41234".

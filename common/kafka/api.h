@@ -106,6 +106,7 @@ enum class ApiKey : int16_t {
     sync_link = 10'003,
     report_node = 10'004,
     commit_tier = 10'005,
+    report_bucket = 10'006,
     // Advertised to clients, so outside the ranges that Confluent and Redpanda use:
     alter_link = 20'000,
     describe_links = 20'001,
@@ -114,6 +115,7 @@ enum class ApiKey : int16_t {
     create_backup = 20'004,
     describe_backups = 20'005,
     cut_backup = 20'006,
+    claim_bucket = 20'007,
 };
 
 /// From its first flexible version on (KIP-482) a message has varint lengths and tagged fields, and
@@ -218,6 +220,7 @@ inline constexpr auto apis = std::to_array<Api>({
     {ApiKey::create_backup, "CreateBackup", {0, 0}, 0},
     {ApiKey::describe_backups, "DescribeBackups", {0, 0}, 0},
     {ApiKey::cut_backup, "CutBackup", {0, 0}, 0},
+    {ApiKey::claim_bucket, "ClaimBucket", {0, 0}, 0},
 });
 
 /// What can be read and written, but is not served: ApiVersions doesn't tell of it, and a request
@@ -233,6 +236,7 @@ inline constexpr auto unserved_apis = std::to_array<Api>({
     {ApiKey::sync_link, "SyncLink", {0, 0}, 0},
     {ApiKey::report_node, "ReportNode", {0, 0}, 0},
     {ApiKey::commit_tier, "CommitTier", {0, 0}, 0},
+    {ApiKey::report_bucket, "ReportBucket", {0, 0}, 0},
 });
 
 /// Where a key's row is; the number of rows if there is none. An index, because GCC 12 takes the

@@ -8,6 +8,8 @@
 namespace kafka {
 
 /// The newest backup that can be read; null if there is none.
+const BackupSummary* last_backup(const DescribeBackupsResponse&);
+/// The newest that is also complete.
 const BackupSummary* last_good_backup(const DescribeBackupsResponse&);
 
 /// The state of a cluster's bucket and backups, as status and console show it.

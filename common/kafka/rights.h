@@ -204,6 +204,7 @@ inline constexpr auto api_rights = [] {
         {ApiKey::create_backup, on_cluster(alter)},
         {ApiKey::describe_backups, on_cluster(describe)},
         {ApiKey::cut_backup, on_cluster(cluster_action)},
+        {ApiKey::claim_bucket, on_cluster(alter)},
     });
 }();
 

@@ -124,6 +124,8 @@ base::Status Delta::replay(const v1::Record& r) {
             return undelete_topic(r.undelete_topic());
         case v1::Record::kConfig:
             return set_config(r.config());
+        case v1::Record::kBucket:
+            return set_bucket(r.bucket());
         case v1::Record::kSafeguards:
             return set_safeguards(r.safeguards());
         case v1::Record::kProducerIds:

@@ -22,6 +22,7 @@ class Partition;
 class PartitionChange;
 class Config;
 class Safeguards;
+class Bucket;
 class ProducerIds;
 class FeatureLevel;
 class Cluster;
@@ -101,6 +102,7 @@ class Delta {
     base::Status set_topic_config(const v1::Config&);
     base::Status set_broker_config(const v1::Config&);
     base::Status set_group_config(const v1::Config&);
+    base::Status set_bucket(const v1::Bucket&);
     base::Status set_safeguards(const v1::Safeguards&);
     base::Status set_producer_ids(const v1::ProducerIds&);
     base::Status set_feature(const v1::FeatureLevel&);

@@ -17,7 +17,7 @@ base::Status needs_newer_version(const std::string& what) {
 }  // namespace
 
 const Features& supported_features() {
-    static const Features features{{kMetadataVersion, {1, kLevelWithSafeguards}},
+    static const Features features{{kMetadataVersion, {1, kLevelWithBucket}},
                                    {kGroupVersion, {0, 1}},
                                    {kShareVersion, {0, 2}},
                                    {kTransactionVersion, {0, 2}}};
@@ -82,6 +82,10 @@ bool safeguards_served(const Image& image) {
 
 bool tiers_served(const Image& image) {
     return level_of(image, kMetadataVersion) >= kLevelWithTiers;
+}
+
+bool bucket_served(const Image& image) {
+    return level_of(image, kMetadataVersion) >= kLevelWithBucket;
 }
 
 bool consumer_groups_served(const Image& image) { return level_of(image, kGroupVersion) >= 1; }

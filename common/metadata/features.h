@@ -29,6 +29,7 @@ namespace metadata {
 /// 12. links to other clusters
 /// 13. safeguards: the cluster's defaults for durability and deletion, deleted topics that can be
 ///     brought back, and more state of links; and tiered storage
+/// 14. the cluster's bucket and keys, and tiers that are read from a backup
 inline const std::string kMetadataVersion = "metadata.version";
 inline constexpr int16_t kLevelWithRecovery = 2;
 inline constexpr int16_t kLevelWithTransactions = 3;
@@ -43,6 +44,7 @@ inline constexpr int16_t kLevelWithSchemaRegistry = 11;
 inline constexpr int16_t kLevelWithLinks = 12;
 inline constexpr int16_t kLevelWithSafeguards = 13;
 inline constexpr int16_t kLevelWithTiers = 13;
+inline constexpr int16_t kLevelWithBucket = 14;
 
 /// Kafka's feature that selects the transaction protocol: at level 2, clients and coordinators
 /// follow KIP-890. Requires kLevelWithTransactions.
@@ -81,6 +83,7 @@ bool schema_registry_served(const Image&);
 bool links_served(const Image&);
 bool safeguards_served(const Image&);
 bool tiers_served(const Image&);
+bool bucket_served(const Image&);
 bool consumer_groups_served(const Image&);
 bool share_groups_served(const Image&);
 bool dead_letters_served(const Image&);

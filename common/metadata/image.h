@@ -31,6 +31,7 @@ struct DelegationToken;
 struct DeletedTopic;
 struct Link;
 struct Safeguards;
+struct Bucket;
 struct ScramUser;
 
 constexpr base::BrokerId kNoBroker{-1};
@@ -217,6 +218,7 @@ class Image final : public config::DynamicConfigs {
     /// Like partition(), but also of a topic that can be undeleted.
     const Partition* stored_partition(const base::TopicPartition&) const;
 
+    const Bucket& bucket() const;
     /// The removed topics that may still have objects in the bucket. The values mean nothing.
     const PersistentMap<base::TopicId, bool>& tier_removals() const { return tier_removals_; }
 
@@ -299,6 +301,7 @@ class Image final : public config::DynamicConfigs {
     std::shared_ptr<const rights::Acls> acls_;
     std::shared_ptr<const rights::Quotas> quotas_;
     std::shared_ptr<const Safeguards> safeguards_;
+    std::shared_ptr<const Bucket> bucket_;
     std::shared_ptr<const config::SharedConfigs> shared_configs_;  // derived by Delta::apply
     base::TopicId registry_topic_id_;
     int64_t next_producer_id_ = 0;

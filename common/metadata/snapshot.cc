@@ -1,6 +1,7 @@
 #include "common/metadata/snapshot.h"
 
 #include "common/base/check.h"
+#include "common/metadata/bucket.h"
 #include "common/metadata/deleted_topic.h"
 #include "common/metadata/delta.h"
 #include "common/metadata/link_records.h"
@@ -96,6 +97,7 @@ void for_each_record(const Image& image, const std::function<void(const v1::Reco
         record(quota_record(quota, entity, limit));
     });
     for_each_link_record(image, record);
+    if (image.bucket() != Bucket{}) record(bucket_record(image.bucket()));
     for (const auto& removal : image.tier_removals())
         record(tier_removal_record(removal.key, false));
     if (image.next_producer_id() > 0)

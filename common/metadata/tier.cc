@@ -28,10 +28,11 @@ bool has_or_had_tiers(const Image& image) {
     return !image.tier_removals().empty();
 }
 
-base::BrokerId bucket_keeper(const Image& image) {
-    for (const auto& [id, broker] : image.brokers())
-        if (image.active(id)) return id;
-    return kNoBroker;
+int64_t source_bytes(const Image& image) {
+    int64_t bytes = 0;
+    for (const auto& [name, topic] : image.topics())
+        for (const auto& tier : topic->tiers) bytes += tier ? tier->source_bytes : 0;
+    return bytes;
 }
 
 std::optional<int64_t> bucket_in_use(const Image& image) {
@@ -52,6 +53,7 @@ v1::Record tier_record(const base::TopicPartition& id, const base::Tier& tier) {
     out->set_last_epoch(tier.last_epoch);
     out->set_bucket_id(static_cast<uint64_t>(tier.bucket_id));
     out->set_manifest(tier.manifest);
+    out->set_source_bytes(tier.source_bytes);
     return record;
 }
 
@@ -74,7 +76,8 @@ base::Status Delta::set_tier(const v1::Tier& r) {
                    .end = r.end(),
                    .last_epoch = r.last_epoch(),
                    .bucket_id = static_cast<int64_t>(r.bucket_id()),
-                   .manifest = r.manifest()});
+                   .manifest = r.manifest(),
+                   .source_bytes = r.source_bytes()});
     topics_[editing.id].partitions.insert(r.index());
     return base::ok();
 }
@@ -96,7 +99,9 @@ base::TierConfig tier_config(const config::ConfigView& configs, const Topic& top
             .retention_ms = deletes ? configs.topic_int(topic.name, "retention.ms") : -1,
             .retention_bytes = deletes ? configs.topic_int(topic.name, "retention.bytes") : -1,
             .fetch_wait_ms = configs.broker_int(config::remote_fetch_max_wait_ms),
-            .search_timeout_ms = configs.broker_int(config::remote_list_offsets_timeout_ms)};
+            .search_timeout_ms = configs.broker_int(config::remote_list_offsets_timeout_ms),
+            .retention_pause = config::retention_pause(configs),
+            .accepts_gaps = configs.broker_bool(config::restore_accept_gaps)};
 }
 
 }  // namespace metadata

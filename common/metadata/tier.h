@@ -22,9 +22,8 @@ bool is_or_was_tiered(const Topic&);
 bool has_or_had_tiers(const Image&);
 /// The id of the bucket that has the topics' objects; nullopt while there are none.
 std::optional<int64_t> bucket_in_use(const Image&);
-/// The broker that takes scheduled backups and deletes the objects of removed topics; kNoBroker if
-/// none is active. Two at once do no harm.
-base::BrokerId bucket_keeper(const Image&);
+/// The bytes that restored tiers have only in the backup yet.
+int64_t source_bytes(const Image&);
 
 moldau::metadata::v1::Record tier_record(const base::TopicPartition&, const base::Tier&);
 moldau::metadata::v1::Record tier_removal_record(const base::TopicId&, bool done);

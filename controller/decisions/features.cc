@@ -7,6 +7,7 @@
 
 #include "common/config/link_options.h"
 #include "common/metadata/broker_flags.h"
+#include "common/metadata/bucket.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/link.h"
 #include "common/metadata/records.h"
@@ -55,6 +56,9 @@ std::string link_with_encrypted_secrets(const metadata::Image& image) {
 /// cluster as it is; empty: they could.
 std::string needs_more_than(int16_t level, const State& state) {
     const auto at = " level " + std::to_string(level);
+    if (level < metadata::kLevelWithBucket && metadata::source_bytes(state.image) > 0)
+        return "tiered records are still read from a backup, which" + at +
+               " can't do: wait until they are copied";
     if (level < metadata::kLevelWithTiers && metadata::has_or_had_tiers(state.image))
         return "there are topics that use or have used tiered storage, which" + at + " can't read";
     if (level < metadata::kLevelWithLinks && has_or_had_links(state.image))
@@ -210,6 +214,12 @@ std::optional<Error> settle_dependent(const State& state,
     return std::nullopt;
 }
 
+void clear_bucket_on_downgrade(const State& state, Records& records) {
+    if (state.image.bucket() != metadata::Bucket{} &&
+        !metadata::bucket_served(*replayed(state, records)))
+        records.insert(records.begin(), metadata::bucket_record({}));
+}
+
 void clear_safeguards_on_downgrade(const State& state, Records& records) {
     if (state.image.safeguards() == metadata::Safeguards{} ||
         metadata::safeguards_served(*replayed(state, records)))
@@ -251,6 +261,7 @@ Decision<kafka::UpdateFeaturesResponse> update_features(
         if (const auto error = settle_dependent(state, request, feature, needed, d.records))
             return refuse(*error);
     clear_safeguards_on_downgrade(state, d.records);
+    clear_bucket_on_downgrade(state, d.records);
     if (request.validate_only) d.records.clear();
     return d;
 }

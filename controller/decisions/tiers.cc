@@ -3,6 +3,7 @@
 #include "absl/strings/numbers.h"
 #include "common/base/contains.h"
 #include "common/config/bucket_options.h"
+#include "common/metadata/bucket.h"
 #include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/link.h"
@@ -19,9 +20,9 @@ using kafka::ErrorCode;
 bool is_in_another_bucket(const metadata::Image& image, const base::Tier& current,
                           const base::Tier& proposed) {
     if (proposed.manifest.empty()) return false;
-    const auto in_use =
-        current.manifest.empty() ? metadata::bucket_in_use(image) : current.bucket_id;
-    return in_use && *in_use != proposed.bucket_id;
+    const int64_t known =
+        current.manifest.empty() ? metadata::known_bucket_id(image) : current.bucket_id;
+    return known != 0 && known != proposed.bucket_id;
 }
 
 kafka::Outcome<Records> tier_records(const metadata::Image& image,
@@ -45,6 +46,19 @@ kafka::Outcome<Records> tier_records(const metadata::Image& image,
     const auto next = base::accept_proposal(current, request.tier);
     if (!next) return Error{ErrorCode::invalid_update_version, "another manifest came first"};
     return *next == current ? Records{} : Records{metadata::tier_record(id, *next)};
+}
+
+kafka::Outcome<Records> bucket_records(const metadata::Image& image,
+                                       const kafka::ReportBucketRequest& request) {
+    if (!metadata::bucket_served(image))
+        return needs_level("Claims of a bucket", metadata::kLevelWithBucket);
+    if (request.is_claim &&
+        metadata::bucket_in_use(image).value_or(request.bucket_id) != request.bucket_id)
+        return Error{ErrorCode::invalid_config, "tiered records are in another bucket"};
+    const auto change = request.is_claim ? metadata::after_claim : metadata::after_report;
+    const metadata::Bucket next =
+        change(image, {request.broker_id}, {request.bucket_id, request.key_ids});
+    return next == image.bucket() ? Records{} : Records{metadata::bucket_record(next)};
 }
 
 /// The options of a topic that has these configs.
@@ -121,6 +135,13 @@ std::optional<std::string> tiering_problem(const State& state, const std::string
 Decision<kafka::CommitTierResponse> commit_tier(const State& state,
                                                 const kafka::CommitTierRequest& request) {
     auto records = tier_records(state.image, request);
+    if (!records) return {{}, {records.error().code, records.error().message}};
+    return {*std::move(records), {}};
+}
+
+Decision<kafka::ReportBucketResponse> report_bucket(const State& state,
+                                                    const kafka::ReportBucketRequest& request) {
+    auto records = bucket_records(state.image, request);
     if (!records) return {{}, {records.error().code, records.error().message}};
     return {*std::move(records), {}};
 }

@@ -12,6 +12,10 @@ namespace controller {
 /// if base::accept_proposal() does.
 Decision<kafka::CommitTierResponse> commit_tier(const State&, const kafka::CommitTierRequest&);
 
+/// See metadata::after_report() and after_claim(). No claim replaces a bucket that has tiers.
+Decision<kafka::ReportBucketResponse> report_bucket(const State&,
+                                                    const kafka::ReportBucketRequest&);
+
 /// The error for giving a topic, which need not exist yet, these configs: by Kafka's rules for
 /// tiered storage.
 std::optional<kafka::Error> tiering_error(const State&, const std::string& topic,

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "absl/strings/escaping.h"
+#include "common/metadata/bucket.h"
 #include "common/metadata/deleted_topic.h"
 #include "common/metadata/delta.h"
 #include "common/metadata/features.h"
@@ -105,6 +107,63 @@ TEST_F(TiersTest, SwitchingOffMustBeConfirmed) {
     cluster.replay({metadata::topic_config_record("t", "remote.storage.enable", "true")});
     EXPECT_TRUE(tiering_error(cluster.state(), "t", {}));
     EXPECT_FALSE(tiering_error(cluster.state(), "t", {{"remote.log.delete.on.disable", "true"}}));
+}
+
+class BucketTest : public testing::Test {
+  protected:
+    BucketTest() {
+        cluster.replay(
+            {metadata::feature_record(metadata::kMetadataVersion, metadata::kLevelWithBucket)});
+    }
+
+    void report(int32_t broker, const metadata::BucketView& view, bool is_claim = false) {
+        cluster.commit(
+            report_bucket(cluster.state(), {broker, view.bucket_id, view.key_ids, is_claim}));
+    }
+    bool may_write(const metadata::BucketView& view) const {
+        return metadata::check_bucket_view(*cluster.image(), view).ok();
+    }
+
+    TestCluster cluster{3};
+};
+
+TEST_F(BucketTest, TheBrokerThatReportsFirstDoesNotDecide) {
+    for (const metadata::BucketView& odd : {metadata::BucketView{8, {"a"}}, {7, {"b"}}, {7, {}}}) {
+        cluster.replay({metadata::bucket_record({})});
+        report(0, odd);
+        report(1, {7, {"a"}});
+        EXPECT_FALSE(may_write(odd) || may_write({7, {"a"}}));
+        report(2, {7, {"a"}});
+        EXPECT_TRUE(may_write({7, {"a"}}));
+        EXPECT_FALSE(may_write(odd));
+        EXPECT_EQ(metadata::bucket_keeper(*cluster.image()).value, 1);
+    }
+}
+
+TEST_F(BucketTest, TheStoredRecordIsRead) {
+    metadata::v1::Record record;
+    ASSERT_TRUE(record.ParseFromString(
+        absl::HexStringToBytes("ca011c0907000000000000001201611a0e08011107000000000000001a0161")));
+    cluster.replay({record});
+    EXPECT_EQ(cluster.image()->bucket(), (metadata::Bucket{7, {"a"}, {{{1}, {7, {"a"}}}}}));
+}
+
+TEST_F(BucketTest, AKeyIsReplacedOneBrokerAtATime) {
+    const metadata::BucketView before{7, {"a"}}, added{7, {"a", "b"}}, first{7, {"b", "a"}};
+    for (const auto& view : {before, added})
+        for (const int32_t broker : {0, 1, 2}) report(broker, view);
+    report(0, first);
+    EXPECT_TRUE(may_write(first) && may_write(added) && may_write({7, {"b"}}));
+    EXPECT_FALSE(may_write(before));
+}
+
+TEST_F(BucketTest, OnlyAClaimReplacesAKeyThatNoBrokerHas) {
+    for (const char* key : {"a", "b"})
+        for (const int32_t broker : {0, 1, 2}) report(broker, {7, {key}});
+    EXPECT_FALSE(may_write({7, {"b"}}));
+    report(1, {7, {"b"}}, true);
+    EXPECT_TRUE(may_write({7, {"b"}}));
+    EXPECT_FALSE(may_write({7, {"a"}}));
 }
 
 }  // namespace

@@ -154,6 +154,11 @@ Decided<kafka::CommitTierResponse> decide(Service::Core& core,
     return decided(commit_tier(core.state(), request));
 }
 
+Decided<kafka::ReportBucketResponse> decide(Service::Core& core,
+                                            const kafka::ReportBucketRequest& request) {
+    return decided(report_bucket(core.state(), request));
+}
+
 Decided<kafka::ElectLeadersResponse> decide(Service::Core& core,
                                             const kafka::ElectLeadersRequest& request) {
     return decided(elect_leaders(core.state(), request), "requested by ElectLeaders");

@@ -57,6 +57,7 @@
     X(IncrementalAlterConfigs)        \
     X(ListPartitionReassignments)     \
     X(RemoveRaftVoter)                \
+    X(ReportBucket)                   \
     X(ReportCopies)                   \
     X(ReportLoad)                     \
     X(ReportNode)                     \

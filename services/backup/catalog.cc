@@ -5,6 +5,7 @@
 
 #include "absl/strings/numbers.h"
 #include "common/metadata/features.h"
+#include "common/metadata/internal_topics.h"
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
 #include "fmt/core.h"
@@ -30,8 +31,10 @@ std::string manifest_key(int64_t id) {
     return fmt::format("{}{:0{}}.aes", kManifestFolder, id, kIdDigits);
 }
 
+std::string data_name_prefix(int64_t id) { return fmt::format("{:0{}}-", id, kIdDigits); }
+
 std::string data_name(int64_t id, uint64_t random, std::string_view kind) {
-    return fmt::format("{:0{}}-{:016x}.{}.aes", id, kIdDigits, random, kind);
+    return fmt::format("{}{:016x}.{}.aes", data_name_prefix(id), random, kind);
 }
 
 base::Bytes serialize(const google::protobuf::MessageLite& message) {
@@ -93,12 +96,30 @@ const Manifest::Topic* find_topic(const Manifest& manifest, std::string_view nam
     return nullptr;
 }
 
+bool is_excluded(const metadata::Topic& topic, const config::NameFilter& filter) {
+    return metadata::topic_policy(topic).clients_may_manage && !filter.matches(topic.name);
+}
+
+void drop_records(base::Offset end, Partition& copy) {
+    end = std::max(end, copy.end());
+    copy.Clear();
+    copy.set_start(end);
+    copy.set_local_start(end);
+    copy.set_end(end);
+}
+
 uint64_t stored_bytes(const Partition& partition, base::Offset from, base::Offset to) {
     uint64_t bytes = 0;
     for (const Chunk& chunk : partition.chunks())
         if (std::max(chunk.first(), from) < std::min(chunk.end(), to))
             bytes += chunk.object().size();
     return bytes;
+}
+
+std::string gap_text(const Manifest& manifest, int index) {
+    return manifest.incomplete_partitions(index) + ": " +
+           (index < manifest.incomplete_reasons_size() ? manifest.incomplete_reasons(index)
+                                                       : deleted_before_copy);
 }
 
 kafka::BackupSummary summary_of(const Manifest& manifest) {
@@ -111,8 +132,10 @@ kafka::BackupSummary summary_of(const Manifest& manifest) {
                              .incomplete_partitions = manifest.incomplete_partitions_size()};
     for (const auto& topic : manifest.topics()) {
         out.partitions += topic.partitions();
+        out.excluded_topics += topic.is_excluded() ? 1 : 0;
         out.bytes += static_cast<int64_t>(topic.bytes());
     }
+    if (out.incomplete_partitions > 0) out.first_gap = gap_text(manifest, 0);
     return out;
 }
 

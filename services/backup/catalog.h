@@ -4,10 +4,12 @@
 #include <string_view>
 #include <vector>
 
+#include "common/config/link_options.h"
 #include "common/kafka/messages/backups.h"
 #include "common/metadata/image.h"
 #include "proto/backup.pb.h"
 #include "services/backup/objects.h"
+#include "storage/tiering/names.h"
 
 /// The objects of backups, by their names. See docs/storage-format.md#backups. The functions that
 /// take Objects block.
@@ -20,8 +22,10 @@ using moldau::backup::v1::Outcome;
 using moldau::backup::v1::Partition;
 using moldau::backup::v1::TopicIndex;
 
-inline const std::string data_folder = "backups/data/";
+inline const std::string data_folder = tiering::backup_data_folder;
 std::string manifest_key(int64_t id);
+/// Of the names of the objects that are written for this backup.
+std::string data_name_prefix(int64_t id);
 /// Only the backup `id` may be the first to refer to the object.
 std::string data_name(int64_t id, uint64_t random, std::string_view kind);
 
@@ -37,9 +41,17 @@ base::Result<metadata::ImagePtr> read_image(Objects&, const Manifest&);
 
 /// Null if the backup has no topic of this name.
 const Manifest::Topic* find_topic(const Manifest&, std::string_view name);
+/// Whether the filter leaves out the topic's records. Those of internal topics are always kept.
+bool is_excluded(const metadata::Topic&, const config::NameFilter&);
+/// Leaves a partition without records, at `end` or its own later end.
+void drop_records(base::Offset end, Partition&);
 /// Of its chunks that have offsets in [from, to).
 uint64_t stored_bytes(const Partition&, base::Offset from, base::Offset to);
 
+inline const std::string deleted_before_copy =
+    "its oldest records were deleted before they were copied";
+/// The incomplete partition with this index, and why it is: "orders-3: it has no leader".
+std::string gap_text(const Manifest&, int index);
 kafka::BackupSummary summary_of(const Manifest&);
 /// All backups, the oldest first. Those without an error in `known` are not read again, except for
 /// the newest.

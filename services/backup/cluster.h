@@ -35,6 +35,9 @@ class Cluster {
     virtual base::Result<Fetched> fetch(const metadata::Topic&, const metadata::Partition&,
                                         base::Offset, Isolation) = 0;
 
+    /// See tiering::DiskClaim.
+    virtual base::Status check_is_no_clone() { return base::ok(); }
+
     virtual base::Status sleep(std::chrono::milliseconds) = 0;
     virtual base::InstantMs now() = 0;
     /// See io::trusted_clock.

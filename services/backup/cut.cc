@@ -1,67 +1,26 @@
 #include "services/backup/cut.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
-#include "common/base/backoff.h"
 #include "common/metadata/internal_topics.h"
+#include "common/metadata/partition_state.h"
 #include "fmt/core.h"
+#include "services/backup/commit_hold.h"
 
 namespace backup {
 
 namespace {
 
 using Action = kafka::CutBackupRequest::Action;
-using Coordinators = std::map<base::BrokerId, std::set<int32_t>>;
 
 constexpr int32_t kPauseMs = 120'000;
 constexpr base::InstantMs kExtendPauseEveryMs = 20'000;
-constexpr base::Backoff kDrainBackoff{1, 16};
+constexpr base::InstantMs kTolerantDrainMs = 250;
+constexpr Ends kUnread{.error_code = kafka::ErrorCode::operation_not_attempted};
 
 /// In the order in which their ends are read, as each refers to records of the next.
-enum class Stage : uint8_t { positions, records, schemas, skipped };
-
-Stage stage_of(const metadata::Topic& topic) {
-    if (topic.name == metadata::transactions_topic) return Stage::skipped;
-    if (topic.name == metadata::offsets_topic || topic.name == metadata::share_state_topic)
-        return Stage::positions;
-    return metadata::is_registry_topic(topic) ? Stage::schemas : Stage::records;
-}
-
-base::Result<kafka::CutBackupResponse> call_broker(Cluster& cluster, base::BrokerId broker,
-                                                   kafka::CutBackupRequest request) {
-    ASSIGN_OR_RETURN(auto response, cluster.call(broker, std::move(request)));
-    if (response.error_code == kafka::ErrorCode::none) return response;
-    return absl::AbortedError(
-        fmt::format("broker {}: {}", broker.value, response.error_message.value_or("")));
-}
-
-base::Status check_leaders(const metadata::Image& image) {
-    for (const auto& [name, topic] : image.topics())
-        for (const auto& p : topic->partitions)
-            if (p->leader == metadata::kNoBroker)
-                return absl::AbortedError(partition_name(*topic, p->index) + " has no leader");
-    return base::ok();
-}
-
-/// Clients' topics may come and go. After any other change, an end or a hold may be a deposed
-/// leader's, a position may be of an earlier topic, or an undeleted topic would count as empty.
-base::Status check_changes(const metadata::Image& before, const metadata::Image& after) {
-    for (const auto& [name, topic] : after.topics()) {
-        const auto namesake = before.topic(name);
-        const bool may_grow =
-            stage_of(*topic) == Stage::records && (!namesake || namesake->id == topic->id);
-        for (const auto& p : topic->partitions) {
-            const auto* old = before.partition({topic->id, p->index});
-            if (old != nullptr ? old->leader_epoch != p->leader_epoch
-                               : !may_grow || p->leader_epoch > 0)
-                return absl::AbortedError(partition_name(*topic, p->index) +
-                                          " has changed its leader during the cut");
-        }
-    }
-    return check_leaders(after);
-}
+enum class Stage : uint8_t { positions, records, schemas, excluded, skipped };
 
 /// Returns them in the order of the request.
 base::Result<std::vector<Ends>> list_ends(Cluster& cluster, base::BrokerId leader,
@@ -73,131 +32,177 @@ base::Result<std::vector<Ends>> list_ends(Cluster& cluster, base::BrokerId leade
     return std::move(response.ends);
 }
 
-base::Status check_ends(const Ends& ends, const metadata::Topic& topic,
-                        const metadata::Partition& p) {
+base::Status check_end(const Ends& ends, const metadata::Topic& topic,
+                       const metadata::Partition& p) {
     if (ends.error_code == kafka::ErrorCode::none) return base::ok();
-    return absl::AbortedError(fmt::format("can't read the end of {} from broker {}: {}",
-                                          partition_name(topic, p.index), p.leader.value,
-                                          kafka::name(ends.error_code)));
+    return absl::AbortedError(partition_name(topic, p.index) + ": " + unread_end_reason(p, ends));
 }
 
-base::Status check_ends(const Cut& cut) {
-    for (const auto& [id, ends] : cut.ends) {
-        const metadata::Topic& topic = *cut.image->topic(id);
-        for (size_t i = 0; i < ends.size(); ++i)
-            RETURN_IF_ERROR(check_ends(ends[i], topic, *topic.partitions[i]));
-    }
-    return base::ok();
-}
-
-/// Requests the ends that have an error.
-base::Status read_missing_ends(Cluster& cluster, Cut& cut) {
-    std::map<base::BrokerId, kafka::CutBackupRequest> requests;
-    for (const auto& [id, ends] : cut.ends) {
-        const metadata::Topic& topic = *cut.image->topic(id);
-        for (size_t i = 0; i < ends.size(); ++i) {
-            if (ends[i].error_code == kafka::ErrorCode::none) continue;
-            const metadata::Partition& p = *topic.partitions[i];
-            auto& topics = requests[p.leader].topics;
-            if (topics.empty() || topics.back().name != topic.name) topics.push_back({topic.name});
-            topics.back().partitions.push_back({p.index, p.leader_epoch});
-        }
-    }
-    for (const auto& [leader, request] : requests) {
-        ASSIGN_OR_RETURN(const auto ends, list_ends(cluster, leader, request));
-        auto next = ends.begin();
-        for (const auto& topic : request.topics)
-            for (const auto& p : topic.partitions)
-                cut.ends[cut.image->topic(topic.name)->id][static_cast<size_t>(p.index)] = *next++;
-    }
-    return base::ok();
-}
-
-/// Forgets the ends of deleted topics.
-base::Status update_image(Cluster& cluster, Cut& cut) {
-    ASSIGN_OR_RETURN(auto image, cluster.newest_image());
-    RETURN_IF_ERROR(check_changes(*cut.image, *image));
-    cut.image = std::move(image);
-    std::erase_if(cut.ends, [&](const auto& entry) { return !cut.image->topic(entry.first); });
-    return base::ok();
-}
-
-/// Gives `ends` to the stage's partitions that have none yet.
-void add_partitions(Stage stage, const Ends& ends, Cut& cut) {
-    for (const auto& [name, topic] : cut.image->topics())
-        if (stage_of(*topic) == stage) cut.ends[topic->id].resize(topic->partitions.size(), ends);
-}
-
-/// Retries, as the leader of a new partition may not have opened it yet.
-base::Status read_stage(Cluster& cluster, Stage stage, base::InstantMs deadline, Cut& cut) {
-    add_partitions(stage, {.error_code = kafka::ErrorCode::operation_not_attempted}, cut);
-    for (int64_t retries = 0;; ++retries) {
-        RETURN_IF_ERROR(read_missing_ends(cluster, cut));
-        if (auto status = check_ends(cut); status.ok() || cluster.now() >= deadline) return status;
-        RETURN_IF_ERROR(cluster.sleep(std::chrono::milliseconds(kDrainBackoff.delay_ms(retries))));
-        RETURN_IF_ERROR(update_image(cluster, cut));
-    }
-}
-
-base::Status read_stages(Cluster& cluster, base::InstantMs deadline, Cut& cut) {
-    RETURN_IF_ERROR(read_stage(cluster, Stage::positions, deadline, cut));
-    // Neither a position nor a commit of the cut can refer to a partition that is created later.
-    RETURN_IF_ERROR(update_image(cluster, cut));
-    RETURN_IF_ERROR(read_stage(cluster, Stage::records, deadline, cut));
-    return read_stage(cluster, Stage::schemas, deadline, cut);
-}
-
-/// The transaction coordinators' part in a cut.
-class CommitHold {
+class Cutter {
   public:
-    CommitHold(Cluster& cluster, const metadata::Image& image, std::chrono::milliseconds max_hold)
-        : cluster_(cluster), id_{cluster.random(), cluster.random()}, max_hold_(max_hold) {
-        if (const auto topic = image.topic(metadata::transactions_topic))
-            for (const auto& p : topic->partitions) coordinators_[p->leader].insert(p->index);
-    }
+    Cutter(Cluster& cluster, const CutRules& rules) : cluster_(cluster), rules_(rules) {}
 
-    /// Returns once no commit is in progress anywhere.
-    base::Status begin() {
-        const base::InstantMs deadline = cluster_.now() + max_hold_.count();
-        for (int64_t retries = 0;; ++retries) {
-            ASSIGN_OR_RETURN(const bool is_drained, send(Action::hold_commits));
-            if (is_drained) return base::ok();
-            const int64_t delay = kDrainBackoff.delay_ms(retries);
-            if (cluster_.now() + delay >= deadline)
-                return absl::AbortedError(fmt::format(
-                    "the commits in progress have not completed within {} ms", max_hold_.count()));
-            RETURN_IF_ERROR(cluster_.sleep(std::chrono::milliseconds(delay)));
-        }
-    }
-
-    /// Fails unless all coordinators have held their commits since begin().
-    base::Status end() {
-        ASSIGN_OR_RETURN(const bool has_held, send(Action::release_commits));
-        if (has_held) return base::ok();
-        return absl::AbortedError("a transaction coordinator has moved, or resumed its commits");
+    base::Result<Cut> run() {
+        ASSIGN_OR_RETURN(cut_.image, cluster_.newest_image());
+        RETURN_IF_ERROR(check_health());
+        const metadata::ImagePtr first = cut_.image;
+        CommitHold hold(cluster_, *first, rules_.max_hold);
+        deadline_ = cluster_.now() + rules_.max_hold.count();
+        hold.begin(rules_.is_tolerant ? cluster_.now() + kTolerantDrainMs : deadline_);
+        base::Status status = check_hold(hold);
+        cut_.time_ms = cluster_.trusted_time();
+        if (status.ok()) status = read_stages();
+        hold.end();
+        RETURN_IF_ERROR(status);
+        RETURN_IF_ERROR(check_hold(hold));
+        cut_.unsettled_coordinators = hold.unsettled();
+        RETURN_IF_ERROR(update_image());
+        RETURN_IF_ERROR(check_changes(*first));
+        add_partitions(Stage::records, {});
+        add_partitions(Stage::excluded, kUnread);
+        read_missing_ends(Stage::excluded).IgnoreError();
+        return std::move(cut_);
     }
 
   private:
-    /// Returns whether all coordinators are in the responses. An error does not end the round.
-    base::Result<bool> send(Action action) {
-        base::Status status;
-        bool has_all = true;
-        for (const auto& [broker, partitions] : coordinators_) {
-            auto response = call_broker(cluster_, broker,
-                                        {id_, action, static_cast<int32_t>(max_hold_.count())});
-            status.Update(response.status());
-            if (!response.ok()) continue;
-            std::ranges::sort(response->coordinators);
-            has_all = has_all && std::ranges::includes(response->coordinators, partitions);
+    Stage stage_of(const metadata::Topic& topic) const {
+        if (topic.name == metadata::transactions_topic) return Stage::skipped;
+        if (topic.name == metadata::offsets_topic || topic.name == metadata::share_state_topic)
+            return Stage::positions;
+        if (metadata::is_registry_topic(topic)) return Stage::schemas;
+        return rules_.is_excluded(topic) ? Stage::excluded : Stage::records;
+    }
+
+    /// A commit can't complete in a partition that has too few replicas in sync.
+    base::Status check_health() const {
+        if (rules_.is_tolerant) return base::ok();
+        const config::Configs no_file;
+        const metadata::PartitionStates states(*cut_.image, no_file);
+        for (const auto& [name, topic] : cut_.image->topics()) {
+            if (stage_of(*topic) == Stage::excluded) continue;
+            for (const auto& p : topic->partitions)
+                if (p->leader == metadata::kNoBroker || states.of(*topic, *p).under_min_isr)
+                    return absl::AbortedError(partition_name(*topic, p->index) +
+                                              " has no leader, or too few replicas in sync");
         }
-        RETURN_IF_ERROR(status);
-        return has_all;
+        return base::ok();
+    }
+
+    base::Status check_hold(const CommitHold& hold) const {
+        if (rules_.is_tolerant || hold.unsettled().empty()) return base::ok();
+        return absl::AbortedError(fmt::format(
+            "the coordinator of {}-{} has not completed its commits, or not held others",
+            metadata::transactions_topic, *hold.unsettled().begin()));
+    }
+
+    /// Clients' topics may come and go. After any other change, an end or a hold may be a deposed
+    /// leader's, a position may be of an earlier topic, or an undeleted topic would count as empty.
+    base::Status check_changes(const metadata::Image& before) const {
+        for (const auto& [name, topic] : cut_.image->topics()) {
+            const Stage stage = stage_of(*topic);
+            if (stage == Stage::excluded) continue;
+            const auto namesake = before.topic(name);
+            const bool may_grow =
+                stage == Stage::records && (!namesake || namesake->id == topic->id);
+            for (const auto& p : topic->partitions) {
+                const auto* old = before.partition({topic->id, p->index});
+                if (old != nullptr ? old->leader_epoch != p->leader_epoch
+                                   : !may_grow || p->leader_epoch > 0)
+                    return absl::AbortedError(partition_name(*topic, p->index) +
+                                              " has changed its leader during the cut");
+            }
+        }
+        return base::ok();
+    }
+
+    base::Status check_ends() const {
+        for (const auto& [id, ends] : cut_.ends) {
+            const metadata::Topic& topic = *cut_.image->topic(id);
+            for (size_t i = 0; i < ends.size(); ++i)
+                RETURN_IF_ERROR(check_end(ends[i], topic, *topic.partitions[i]));
+        }
+        return base::ok();
+    }
+
+    /// For the stage's ends that have an error, by leader.
+    std::map<base::BrokerId, kafka::CutBackupRequest> requests_for(Stage stage) const {
+        std::map<base::BrokerId, kafka::CutBackupRequest> requests;
+        for (const auto& [id, ends] : cut_.ends) {
+            const metadata::Topic& topic = *cut_.image->topic(id);
+            if (stage_of(topic) != stage) continue;
+            for (size_t i = 0; i < ends.size(); ++i) {
+                const metadata::Partition& p = *topic.partitions[i];
+                if (ends[i].error_code == kafka::ErrorCode::none || p.leader == metadata::kNoBroker)
+                    continue;
+                auto& topics = requests[p.leader].topics;
+                if (topics.empty() || topics.back().name != topic.name)
+                    topics.push_back({topic.name});
+                topics.back().partitions.push_back({p.index, p.leader_epoch});
+            }
+        }
+        return requests;
+    }
+
+    /// A broker's failure does not end the round.
+    base::Status read_missing_ends(Stage stage) {
+        base::Status status;
+        for (const auto& [leader, request] : requests_for(stage)) {
+            const auto ends = list_ends(cluster_, leader, request);
+            status.Update(ends.status());
+            if (!ends.ok()) continue;
+            auto next = ends->begin();
+            for (const auto& topic : request.topics)
+                for (const auto& p : topic.partitions)
+                    cut_.ends[cut_.image->topic(topic.name)->id][static_cast<size_t>(p.index)] =
+                        *next++;
+        }
+        return status;
+    }
+
+    /// Forgets the ends of deleted topics.
+    base::Status update_image() {
+        ASSIGN_OR_RETURN(auto image, cluster_.newest_image());
+        RETURN_IF_ERROR(check_changes(*std::exchange(cut_.image, std::move(image))));
+        std::erase_if(cut_.ends,
+                      [&](const auto& entry) { return !cut_.image->topic(entry.first); });
+        return base::ok();
+    }
+
+    /// Gives `ends` to the stage's partitions that have none yet.
+    void add_partitions(Stage stage, const Ends& ends) {
+        for (const auto& [name, topic] : cut_.image->topics())
+            if (stage_of(*topic) == stage)
+                cut_.ends[topic->id].resize(topic->partitions.size(), ends);
+    }
+
+    /// Retries, as the leader of a new partition may not have opened it yet.
+    base::Status read_stage(Stage stage) {
+        add_partitions(stage, kUnread);
+        for (int64_t retries = 0;; ++retries) {
+            const base::Status calls = read_missing_ends(stage);
+            if (rules_.is_tolerant) return base::ok();
+            RETURN_IF_ERROR(calls);
+            if (auto status = check_ends(); status.ok() || cluster_.now() >= deadline_)
+                return status;
+            RETURN_IF_ERROR(
+                cluster_.sleep(std::chrono::milliseconds(kDrainBackoff.delay_ms(retries))));
+            RETURN_IF_ERROR(update_image());
+        }
+    }
+
+    base::Status read_stages() {
+        RETURN_IF_ERROR(read_stage(Stage::positions));
+        // Neither a position nor a commit of the cut can refer to a partition that is created
+        // later.
+        RETURN_IF_ERROR(update_image());
+        RETURN_IF_ERROR(read_stage(Stage::records));
+        return read_stage(Stage::schemas);
     }
 
     Cluster& cluster_;
-    const base::Uuid id_;
-    const std::chrono::milliseconds max_hold_;
-    Coordinators coordinators_;
+    const CutRules& rules_;
+    Cut cut_;
+    base::InstantMs deadline_ = 0;
 };
 
 }  // namespace
@@ -206,22 +211,16 @@ std::string partition_name(const metadata::Topic& topic, base::PartitionIndex in
     return fmt::format("{}-{}", topic.name, index);
 }
 
-base::Result<Cut> take_cut(Cluster& cluster, std::chrono::milliseconds max_hold) {
-    Cut cut;
-    ASSIGN_OR_RETURN(cut.image, cluster.newest_image());
-    RETURN_IF_ERROR(check_leaders(*cut.image));
-    CommitHold hold(cluster, *cut.image, max_hold);
-    const metadata::ImagePtr first = cut.image;
-    const base::InstantMs deadline = cluster.now() + max_hold.count();
-    base::Status status = hold.begin();
-    cut.time_ms = cluster.trusted_time();
-    if (status.ok()) status = read_stages(cluster, deadline, cut);
-    status.Update(hold.end());
-    RETURN_IF_ERROR(status);
-    RETURN_IF_ERROR(update_image(cluster, cut));
-    RETURN_IF_ERROR(check_changes(*first, *cut.image));
-    add_partitions(Stage::records, {}, cut);
-    return cut;
+base::Result<Cut> take_cut(Cluster& cluster, const CutRules& rules) {
+    return Cutter(cluster, rules).run();
+}
+
+std::string unread_end_reason(const metadata::Partition& p, const Ends& ends) {
+    if (p.leader == metadata::kNoBroker) return "it has no leader";
+    if (ends.error_code == kUnread.error_code)
+        return fmt::format("broker {} does not respond", p.leader.value);
+    return fmt::format("broker {} can't tell its end: {}", p.leader.value,
+                       kafka::name(ends.error_code));
 }
 
 base::Result<Ends> read_ends(Cluster& cluster, const metadata::Topic& topic,
@@ -229,7 +228,7 @@ base::Result<Ends> read_ends(Cluster& cluster, const metadata::Topic& topic,
     ASSIGN_OR_RETURN(
         const auto ends,
         list_ends(cluster, p.leader, {.topics = {{topic.name, {{p.index, p.leader_epoch}}}}}));
-    RETURN_IF_ERROR(check_ends(ends.front(), topic, p));
+    RETURN_IF_ERROR(check_end(ends.front(), topic, p));
     return ends.front();
 }
 

@@ -56,7 +56,7 @@ class ChangingTopics : public ::testing::Test, public Cluster {
 
     /// Empty if the cut fails.
     EndsByName cut_ends() {
-        const auto cut = take_cut(*this, std::chrono::milliseconds(500));
+        const auto cut = take_cut(*this, {std::chrono::milliseconds(500)});
         EndsByName out;
         if (cut.ok())
             for (const auto& [id, ends] : cut->ends)
@@ -100,11 +100,9 @@ TEST_F(ChangingTopics, OtherChangesFailTheCut) {
 
 TEST_F(ChangingTopics, TheCopyOfADeletedTopicIsIncomplete) {
     const auto topic = (*newest_image())->topic("events");
-    const std::set<std::string> stored;
     Partition copy;
     const auto run = [&] {
-        return copy_partition({*this, {}, stored, nullptr}, *topic, *topic->partition(0),
-                              {.end = 5}, copy);
+        return copy_partition({*this, {}, nullptr}, *topic, *topic->partition(0), {.end = 5}, copy);
     };
     EXPECT_TRUE(absl::IsAborted(run().status()));
     topics.erase("events");

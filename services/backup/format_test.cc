@@ -70,7 +70,7 @@ class StoredBackup : public ::testing::Test {
         events = read_index(objects, *find_topic(manifest, "events"))->partitions(0);
     }
 
-    PartitionReader reader() { return {objects, events, ignore_bytes, 0}; }
+    PartitionReader reader() { return {objects, events, ignore_bytes, nullptr, 0}; }
     static void ignore_bytes(uint64_t) {}
     std::vector<std::string> committed_values() {
         std::vector<std::string> values;
@@ -84,7 +84,7 @@ class StoredBackup : public ::testing::Test {
 
     io::object::MemoryStore store;
     const tiering::KeyRing keys = tiering::testing::ring_of("a");
-    Objects objects{store, keys, [](auto) { return base::ok(); }};
+    Objects objects{store, keys, [](int, const base::Status& last) { return last; }};
     Manifest manifest;
     Partition events;
 };

@@ -1,5 +1,6 @@
 #include "services/backup/objects.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "common/base/backoff.h"
@@ -21,12 +22,19 @@ const base::Status& status_of(const base::Result<T>& result) {
 
 }  // namespace
 
+Retry brief_retry(std::function<base::Status(std::chrono::milliseconds)> sleep) {
+    return [sleep = std::move(sleep)](int failures, const base::Status& last) {
+        if (failures > kStoreRetries) return last;
+        return sleep(std::chrono::milliseconds(kStoreBackoff.delay_ms(failures - 1)));
+    };
+}
+
 template <class T, class Call>
 T Objects::retry(Call call) {
-    for (int retries = 0;; ++retries) {
+    for (int failures = 1;; ++failures) {
         T result = io::wait_for<T>(call);
-        if (!absl::IsUnavailable(status_of(result)) || retries == kStoreRetries) return result;
-        RETURN_IF_ERROR(sleep_(std::chrono::milliseconds(kStoreBackoff.delay_ms(retries))));
+        if (!absl::IsUnavailable(status_of(result))) return result;
+        RETURN_IF_ERROR(retry_(failures, status_of(result)));
     }
 }
 
@@ -50,13 +58,27 @@ base::Result<base::Bytes> Objects::get(const std::string& key, std::optional<uin
     return base::Status(opened.code(), "object " + key + ": " + base::message(opened));
 }
 
-base::Result<Objects::Store::Keys> Objects::list(const std::string& folder) {
+base::Result<Objects::Store::Keys> Objects::list(const std::string& prefix) {
     return retry<base::Result<Store::Keys>>(
-        [&](auto done) { store_.list(folder, std::move(done)); });
+        [&](auto done) { store_.list(prefix, std::move(done)); });
 }
 
-base::Status Objects::remove(const std::string& key) {
-    return retry<base::Status>([&](auto done) { store_.remove(key, std::move(done)); });
+base::Result<Objects::Store::Keys> Objects::list_page(const std::string& prefix,
+                                                      const std::string& after) {
+    return retry<base::Result<Store::Keys>>(
+        [&](auto done) { store_.list_page(prefix, after, std::move(done)); });
+}
+
+base::Status Objects::remove(const Store::Keys& keys) {
+    // In parts, so that a retry repeats little.
+    for (auto first = keys.begin(); first != keys.end();) {
+        const auto end = first + std::min<ptrdiff_t>(keys.end() - first, Store::max_page_keys);
+        RETURN_IF_ERROR(retry<base::Status>([&](auto done) {
+            store_.remove_all({first, end}, std::move(done));
+        }));
+        first = end;
+    }
+    return base::ok();
 }
 
 base::Result<int64_t> Objects::claim(const std::string& cluster_id, std::optional<int64_t> new_id) {

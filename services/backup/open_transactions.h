@@ -2,6 +2,8 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
+#include <vector>
 
 #include "common/kafka/records/batch.h"
 #include "services/backup/catalog.h"
@@ -22,12 +24,17 @@ class OpenTransactions {
 
     bool begins_epoch(const kafka::BatchView& next) const { return next.leader_epoch() != epoch_; }
     void add(const kafka::BatchView&);
-    void write_to(Chunk&) const;
+    /// Also begins the next chunk.
+    void write_to(Chunk&);
     /// Ends those whose last batch lies below `local_start`, and adds their outcomes to the copy.
     base::Status resolve_tiered(base::Offset local_start, const IsAborted&, Partition& copy);
 
   private:
+    void end(base::ProducerId, base::Offset, bool is_aborted);
+
     std::map<base::ProducerId, base::Offset> last_offsets_;
+    std::set<base::ProducerId> carried_;  // those that were open before the current chunk
+    std::vector<Chunk::Ending> endings_;  // of those
     base::LeaderEpoch epoch_ = -1;
 };
 

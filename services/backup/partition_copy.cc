@@ -15,6 +15,7 @@ namespace {
 
 constexpr base::InstantMs kMaxFetchWaitMs = 30'000;
 constexpr std::chrono::milliseconds kEmptyFetchDelay{50};
+constexpr uint64_t kMaxTableGrowth = 2, kTableSlackBytes = 64 << 10;
 
 class PartitionCopier {
   public:
@@ -70,12 +71,9 @@ class PartitionCopier {
 
     /// Whether the chunks, followed by the log's later records, are a state that the log has had.
     base::Result<bool> matches_log() const {
-        const auto is_stored = [&](const Chunk& c) {
-            return context_.stored.contains(c.object().name());
-        };
         if (copy_.chunks().empty() || copy_.start() > ends_.start || copy_.end() <= ends_.start ||
             copy_.end() > ends_.end || ends_.purged > std::min(copy_.whole_end(), copy_.end()) ||
-            !std::ranges::all_of(copy_.chunks(), is_stored))
+            has_outgrown_table())
             return false;
         if (copy_.leader_epoch() == row_.leader_epoch) return true;
         // An unclean election or a reversed link may have replaced records. Logs that have an
@@ -89,6 +87,14 @@ class PartitionCopier {
         const auto batch = kafka::take_batch(rest);
         return batch && batch->count() > 0 && batch->next_offset() == last.end() &&
                batch->leader_epoch() == last.last_epoch();
+    }
+
+    /// The chunks of a compacted partition keep the values that compaction has removed since, and a
+    /// restore has to fit them on a disk.
+    bool has_outgrown_table() const {
+        return ends_.is_compacted && ends_.bytes > 0 &&
+               stored_bytes(copy_, copy_.start(), copy_.end()) >
+                   kMaxTableGrowth * static_cast<uint64_t>(ends_.bytes) + kTableSlackBytes;
     }
 
     void restart_at(base::Offset start) {
@@ -193,6 +199,8 @@ class PartitionCopier {
         open_.add(batch);
         if (buffer_.empty()) chunk_.set_first(batch.base_offset());
         buffer_.insert(buffer_.end(), batch.bytes().begin(), batch.bytes().end());
+        chunk_.set_max_timestamp(std::max(
+            buffer_.size() == batch.size() ? -1 : chunk_.max_timestamp(), batch.max_timestamp()));
         chunk_.set_end(batch.next_offset());
         chunk_.set_last_epoch(batch.leader_epoch());
         if (batch.transactional()) chunk_.set_has_transactions(true);

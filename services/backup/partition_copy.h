@@ -1,7 +1,5 @@
 #pragma once
 #include <functional>
-#include <set>
-#include <string>
 
 #include "services/backup/catalog.h"
 #include "services/backup/cut.h"
@@ -18,9 +16,6 @@ struct ChunkLimits {
 struct CopyContext {
     Cluster& cluster;
     ChunkLimits limits;
-    /// The names in `data_folder`. A partition that lacks one of its chunks is copied from its
-    /// start.
-    const std::set<std::string>& stored;
     /// Writes a chunk. From any thread.
     std::function<base::Result<Object>(base::Bytes)> upload;
 };

@@ -10,47 +10,43 @@
 #include "common/kafka/records/markers.h"
 #include "fmt/core.h"
 #include "services/backup/open_transactions.h"
-#include "storage/cleaner/gap.h"
 #include "storage/log.h"
+#include "storage/tiering/gap_filler.h"
 
 namespace backup {
 
 namespace {
 
-/// Collects batches, and fills the gaps between them. A gap gets the epoch before it, so that no
-/// committed position seems to lie past the end of its epoch.
-class GapFiller {
-  public:
-    explicit GapFiller(base::Offset from) : next_(from) {}
-
-    void skip(base::LeaderEpoch epoch) { epoch_ = epoch; }
-    void add(const kafka::BatchView& batch) {
-        fill(batch.base_offset());
-        append(batch.bytes());
-        next_ = batch.next_offset();
-        epoch_ = batch.leader_epoch();
-    }
-    void fill(base::Offset to) {
-        while (next_ < to) {
-            const base::Offset end = std::min(to, next_ + std::numeric_limits<int32_t>::max());
-            append(storage::cleaner::Gap(next_, end, epoch_).bytes());
-            next_ = end;
+/// The markers that a lost chunk had for earlier records. Where the backup does not know them, it
+/// aborts the transactions that may have ended there, so that no aborted record becomes visible.
+base::Bytes lost_markers(const Chunk& before, const Chunk& lost) {
+    std::vector<Chunk::Ending> endings(lost.endings().begin(), lost.endings().end());
+    if (!lost.has_max_timestamp())
+        for (const auto& open : before.open_transactions()) {
+            if (std::ranges::any_of(lost.open_transactions(), [&](const auto& later) {
+                    return later.last_offset() == open.last_offset();
+                }))
+                continue;
+            Chunk::Ending ending;
+            ending.set_producer_id(open.producer_id());
+            ending.set_offset(lost.first() + std::ssize(endings));
+            ending.set_is_aborted(true);
+            endings.push_back(std::move(ending));
         }
+    std::ranges::sort(endings, {}, &Chunk::Ending::offset);
+    base::Bytes out;
+    for (const Chunk::Ending& ending : endings) {
+        if (ending.offset() < lost.first() || ending.offset() >= lost.end()) continue;
+        // The producer never returns to a restored cluster, so no epoch is too high.
+        base::Bytes marker = kafka::build_marker(
+            {{ending.producer_id()}, std::numeric_limits<int16_t>::max(), 0, !ending.is_aborted()},
+            0);
+        kafka::BatchEditor(marker).set_base_offset(ending.offset());
+        kafka::BatchEditor(marker).set_leader_epoch(lost.last_epoch());
+        out.insert(out.end(), marker.begin(), marker.end());
     }
-    base::Status flush(const PartitionReader::OnBatches& on_batches) {
-        if (bytes_.empty()) return base::ok();
-        auto status = on_batches(bytes_);
-        bytes_.clear();
-        return status;
-    }
-
-  private:
-    void append(base::View bytes) { bytes_.insert(bytes_.end(), bytes.begin(), bytes.end()); }
-
-    base::Bytes bytes_;
-    base::Offset next_;
-    base::LeaderEpoch epoch_ = 0;
-};
+    return out;
+}
 
 base::Status read_records(const kafka::BatchView& batch, base::Offset from,
                           const PartitionReader::OnRecord& on_record) {
@@ -87,6 +83,24 @@ base::Result<base::Bytes> read_chunk(Objects& objects, const Chunk& chunk) {
                                        chunk.object().name(), intact.end));
 }
 
+base::Result<std::string> describe_gap(Objects& objects, const Manifest& manifest,
+                                       const std::string& partition, const Chunk& chunk,
+                                       const base::Status& cause) {
+    if (const auto again = read_manifest(objects, manifest.id()); !again.ok())
+        return base::precondition("the backup is gone: " + base::message(again.status()));
+    return fmt::format("{}, offsets {} to {}: {}", partition, chunk.first(), chunk.end() - 1,
+                       base::message(cause));
+}
+
+base::Result<base::Bytes> PartitionReader::read_or_give_up(const Chunk& chunk) const {
+    auto bytes = read_chunk(objects_, chunk);
+    if (!on_gap_ || !is_lost(bytes.status())) return bytes;
+    RETURN_IF_ERROR(on_gap_(chunk, bytes.status()));
+    const auto& chunks = partition_.chunks();
+    const auto at = std::ranges::lower_bound(chunks, chunk.end(), {}, &Chunk::end);
+    return at == chunks.begin() ? base::Bytes() : lost_markers(*(at - 1), chunk);
+}
+
 base::Status PartitionReader::read_chunks(const std::vector<const Chunk*>& chunks,
                                           const OnChunk& on_chunk) const {
     const auto launch = read_ahead_ > 0 ? std::launch::async : std::launch::deferred;
@@ -95,7 +109,7 @@ base::Status PartitionReader::read_chunks(const std::vector<const Chunk*>& chunk
     for (const Chunk* chunk : chunks) {
         for (; next != chunks.end() && downloads.size() <= read_ahead_; ++next)
             downloads.push_back(
-                std::async(launch, [this, next] { return read_chunk(objects_, **next); }));
+                std::async(launch, [this, next] { return read_or_give_up(**next); }));
         ASSIGN_OR_RETURN(const base::Bytes bytes, downloads.front().get());
         downloads.pop_front();
         RETURN_IF_ERROR(on_chunk(*chunk, bytes));
@@ -106,7 +120,12 @@ base::Status PartitionReader::read_chunks(const std::vector<const Chunk*>& chunk
 base::Status PartitionReader::read_batches(base::Offset from, base::Offset to,
                                            const OnBatches& on_batches) const {
     if (from >= to) return base::ok();
-    GapFiller out(from);
+    tiering::GapFiller out(from);
+    const auto flush = [&] {
+        base::Status status = out.bytes().empty() ? base::ok() : on_batches(out.bytes());
+        out.bytes().clear();
+        return status;
+    };
     std::vector<const Chunk*> chunks;
     for (const Chunk& chunk : partition_.chunks()) {
         if (chunk.end() <= from) out.skip(chunk.last_epoch());
@@ -116,15 +135,13 @@ base::Status PartitionReader::read_batches(base::Offset from, base::Offset to,
         while (const auto batch = kafka::take_batch(batches)) {
             if (batch->next_offset() <= from) out.skip(batch->leader_epoch());
             else if (batch->base_offset() < to) out.add(*batch);
-            if (find_outcome(partition_, batch->last_offset()) != nullptr)
-                RETURN_IF_ERROR(out.flush(on_batches));
         }
-        RETURN_IF_ERROR(out.flush(on_batches));
+        RETURN_IF_ERROR(flush());
         on_bytes_(chunk.object().size());
         return base::ok();
     }));
     out.fill(to);
-    return out.flush(on_batches);
+    return flush();
 }
 
 base::Result<std::vector<storage::AbortedTransaction>> PartitionReader::aborted_transactions()

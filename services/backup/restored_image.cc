@@ -8,6 +8,7 @@
 #include "common/base/broker_list.h"
 #include "common/base/contains.h"
 #include "common/metadata/delta.h"
+#include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/link_records.h"
 #include "common/metadata/restored_ids.h"
@@ -84,7 +85,7 @@ bool belongs_to_old_nodes(const Record& record) {
     const bool is_throttle =
         record.has_config() && record.config().name().ends_with(".throttled.replicas");
     return is_broker_config || is_throttle || record.has_register_broker() || record.has_tier() ||
-           record.has_tier_removal();
+           record.has_tier_removal() || record.has_bucket();
 }
 
 /// Both clusters could otherwise copy from one source, or complete a promotion.
@@ -135,6 +136,9 @@ base::Result<metadata::ImagePtr> restored_image(const metadata::Image& backed_up
         }
     }
     add_paused_links(backed_up, records);
+    if (!metadata::bucket_served(backed_up))
+        records.push_back(
+            metadata::feature_record(metadata::kMetadataVersion, metadata::kLevelWithBucket));
     records.push_back(metadata::safeguards_record(restored_safeguards(backed_up, target)));
     records.push_back(metadata::producer_ids_record(
         backed_up.next_producer_id() + controller::kRecoveryIdGap, metadata::kNoBroker, -1));

@@ -18,7 +18,8 @@ struct Target {
 
 /// The metadata that a restored cluster starts from. It has no brokers, no tiers and no deleted
 /// topics. Partitions keep their replicas where the target has those brokers, and await an election
-/// by logs. Leader epochs and producer ids skip a range, and links are paused.
+/// by logs. Leader epochs and producer ids skip a range, and links are paused. Its metadata.version
+/// is at least 14.
 base::Result<metadata::ImagePtr> restored_image(const metadata::Image& backed_up, const Target&);
 
 }  // namespace backup

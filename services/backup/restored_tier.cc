@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "services/backup/open_transactions.h"
 #include "storage/tiering/block.h"
 #include "storage/tiering/names.h"
 
@@ -24,8 +23,7 @@ class TierWriter {
         tier_.bucket_id = target.bucket_id;
     }
 
-    base::Status add(base::View batches, bool begins_block) {
-        if (begins_block && !buffer_.empty()) RETURN_IF_ERROR(flush());
+    base::Status add(base::View batches) {
         buffer_.insert(buffer_.end(), batches.begin(), batches.end());
         return buffer_.size() < target_.limits.object_bytes() / 2 ? base::ok() : flush();
     }
@@ -108,12 +106,7 @@ base::Result<base::Tier> restore_tier(const PartitionReader& reader, const base:
     const Partition& partition = reader.partition();
     ASSIGN_OR_RETURN(auto aborted, reader.aborted_transactions());
     TierWriter writer(target, id, std::move(aborted));
-    // Without a marker, a consumer forgets an aborted transaction only at the end of its fetch.
-    const auto add = [&](base::View batches) {
-        const Outcome* before =
-            find_outcome(partition, kafka::BatchView(batches).base_offset() - 1);
-        return writer.add(batches, before != nullptr && before->is_aborted());
-    };
+    const auto add = [&](base::View batches) { return writer.add(batches); };
     RETURN_IF_ERROR(reader.read_batches(partition.start(), partition.local_start(), add));
     return writer.finish(partition.start());
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/ids.h"
+#include "common/base/retention_pause.h"
 #include "common/config/group_settings.h"
 #include "common/kafka/messages/group_common.h"
 #include "services/groups/partition_set.h"
@@ -46,6 +47,7 @@ class Cluster {
     virtual const config::ShareGroupSettings& share_settings(std::string_view group) const = 0;
     /// offsets.retention.minutes, if the cluster has one value in place of each broker's own.
     virtual std::optional<int64_t> offsets_retention_ms() const { return std::nullopt; }
+    virtual base::RetentionPause retention_pause() const { return {}; }
 
     std::optional<TopicInfo> live_or_deleted_topic(const base::TopicId& id) const {
         const auto live = topic(id);

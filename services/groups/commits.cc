@@ -359,11 +359,12 @@ Effects Groups::delete_group(Now now, const std::string& id, RequestId to) {
 Effects Groups::expire(Now now, const base::KeyRange& range) {
     Turn turn(now, last_write_);
     const auto retention_ms = cluster_->offsets_retention_ms().value_or(config_->retention_ms);
+    const auto clock = cluster_->retention_pause().clock(now.wall, retention_ms);
     for (const auto& id : ids_in(range)) {
         const auto& group = groups_.at(id).group;
         const auto expiry = group.offset_expiry();
         if (!expiry || is_writing(id)) continue;
-        const auto old = offsets_.expired(id, *expiry, now.wall, retention_ms);
+        const auto old = offsets_.expired(id, *expiry, clock, retention_ms);
         const bool nothing_left = old.size() == offsets_.keys_of(id).size();
         if (nothing_left && group.is_unused()) {
             const auto write = bury(old, group.tombstones(), turn);

@@ -28,18 +28,11 @@ Archiver::Archiver(Context& context, Leadership leadership, const LocalLog& log)
       folder_(partition_folder(leadership_.id)),
       log_(log) {}
 
-template <class Callback>
-auto Archiver::guarded(Callback callback) {
-    return [weak = weak_from_this(), memory = memory_,
-            callback = std::move(callback)](auto result) mutable {
-        if (const auto self = weak.lock()) callback(std::move(result));
-    };
-}
-
 void Archiver::update(const base::Tier& tier, const base::TierConfig& config) {
     if (tier.manifest != tier_.manifest) manifest_ = nullptr;
     tier_ = tier;
     config_ = config;
+    context_.bucket.accept_gaps(config.accepts_gaps);
     resolve_proposal();
     if (!reason_to_drop().empty()) start_next();
 }
@@ -94,6 +87,8 @@ bool Archiver::is_due(Task task) const {
         case Task::upload:
             return config_.uploads && is_bucket_checked_ && (manifest_ || !has_objects) &&
                    (upload_start() < log_.start() || log_.stable_segment(upload_start()));
+        case Task::adopt:
+            return tier_.source_bytes > 0 && is_bucket_checked_ && manifest_;
     }
     return false;
 }
@@ -107,14 +102,15 @@ void Archiver::start_next() {
     }
     if (!task_) return;
     // Small tasks reserve a block, too, which limits how many requests run at once.
-    uint64_t bytes = context_.limits.block_bytes;
+    uint64_t bytes =
+        task_ == Task::adopt ? context_.limits.object_bytes() : context_.limits.block_bytes;
     if (task_ == Task::upload && upload_start() >= log_.start())
         bytes = std::clamp(log_.stable_segment(upload_start())->bytes, bytes,
                            context_.limits.object_bytes());
     memory_wait_ = context_.upload_memory.wait(
         bytes, context_.shard, [this, task = *task_](io::MemoryHold hold) {
             memory_ = std::make_shared<io::MemoryHold>(std::move(hold));
-            const bool writes = task == Task::trim || task == Task::upload;
+            const bool writes = task == Task::trim || task == Task::upload || task == Task::adopt;
             if (!writes || !check_bucket().ok()) return run(task);
             confirm_bucket(usable_bucket_id(context_), [this, task] { run(task); });
         });
@@ -127,7 +123,8 @@ void Archiver::run(Task task) {
     if (task == Task::sweep) sweep();
     else if (task == Task::load) load();
     else if (task == Task::trim) trim();
-    else upload();
+    else if (task == Task::upload) upload();
+    else adopt();
 }
 
 base::Status Archiver::check_bucket() const {
@@ -154,6 +151,8 @@ void Archiver::report_failure(const base::Status& status) {
             "[{}] tiering failed, retrying: {}; the bucket ends at {}, the log starts at {}",
             leadership_.name, base::message(status), tier_.end, log_.start());
     Retry& retry = retries_.at(static_cast<size_t>(task_.value_or(Task::drop)));
+    if (retry.failures > 1)
+        context_.on_lasting_failure(leadership_.name + ": " + base::message(status));
     retry.at = context_.shard.now() + kTaskBackoff.delay_ms(retry.failures++);
 }
 
@@ -222,7 +221,7 @@ void Archiver::trim(Change change) {
     for (auto entry = entries.begin(); entry != kept; ++entry) {
         // A page stands for many objects, of which only the oldest may have expired.
         CHECK(!entry->is_page()) << leadership_.name << ": retention deletes page " << entry->name;
-        change.garbage.push_back(folder_ + entry->name);
+        if (!entry->is_in_backup()) change.garbage.push_back(folder_ + entry->name);
         change.tier.start = std::max(change.tier.start, entry->end);
     }
     if (change.tier.start > tier_.start)
@@ -361,7 +360,9 @@ std::string Archiver::new_name(const Change& change, ObjectName::Kind kind, base
 
 void Archiver::write_manifest(Change change) {
     change.tier.manifest.clear();
+    change.tier.source_bytes = 0;
     if (change.manifest.empty()) return propose(std::move(change));
+    change.tier.source_bytes = page_entry("", change.manifest).source_bytes;
     change.tier.manifest =
         new_name(change, ObjectName::Kind::manifest, change.manifest.front().first);
     const std::string key = folder_ + change.tier.manifest;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "storage/tiering/context.h"
 #include "storage/tiering/names.h"
@@ -54,9 +55,10 @@ class Archiver : public std::enable_shared_from_this<Archiver> {
         load,    // download the manifest
         trim,    // forget the oldest objects
         upload,  // add an object
+        adopt,   // replace a chunk of the backup that the tier was restored from with an object
     };
-    static constexpr std::array tasks{Task::drop, Task::sweep, Task::load, Task::trim,
-                                      Task::upload};
+    static constexpr std::array tasks{Task::drop, Task::sweep,  Task::load,
+                                      Task::trim, Task::upload, Task::adopt};
     struct Retry {
         int failures = 0;
         base::InstantMs at = 0;
@@ -75,7 +77,12 @@ class Archiver : public std::enable_shared_from_this<Archiver> {
     /// Wraps a callback, which is then dropped if this archiver is gone, but keeps the task's
     /// memory reserved until it is called.
     template <class Callback>
-    auto guarded(Callback);
+    auto guarded(Callback callback) {
+        return [weak = weak_from_this(), memory = memory_,
+                callback = std::move(callback)](auto result) mutable {
+            if (const auto self = weak.lock()) callback(std::move(result));
+        };
+    }
     /// Empty if the objects stay.
     std::string_view reason_to_drop() const;
     bool is_due(Task) const;
@@ -92,6 +99,12 @@ class Archiver : public std::enable_shared_from_this<Archiver> {
     void trim(Change);
     void upload();
     void add_object(Change, Entry, base::LeaderEpoch last_epoch);
+    void adopt();
+    void adopt_in_page(Change, size_t index);
+    /// Null if there is none below `adopt_below_`.
+    Entry* next_to_adopt(Manifest&) const;
+    /// `next` gets the entry of the object that has the chunk's records.
+    void copy_chunk(const Change&, const Entry&, base::Function<void(Entry)> next);
     void sweep();
     void sweep(const Bucket::Keys&);
     void continue_sweep(Sweep);
@@ -122,6 +135,9 @@ class Archiver : public std::enable_shared_from_this<Archiver> {
 
     /// A sweep is due once the tier has this version.
     std::optional<int64_t> sweep_version_ = 0;
+    /// Chunks are copied from the newest on. One that fails is passed over until the others are
+    /// done.
+    base::Offset adopt_below_ = INT64_MAX;
     /// A listing has shown that the metadata is not older than the bucket.
     bool is_bucket_checked_ = false;
     /// Where the last upload ended in its segment, which saves a search.

@@ -57,7 +57,17 @@ base::Result<std::shared_ptr<const Block>> Block::parse(std::string key, base::B
         position += size;
     }
     if (!rest.empty() || position == 0) return base::data_loss("its batches are malformed");
+    for (const auto& transaction : block->aborted_) {
+        const auto last =
+            std::ranges::upper_bound(block->batches_, transaction.marker, {}, &Batch::next);
+        if (last != block->batches_.end() && !block->view_of(*last).control())
+            last->ends_read = true;
+    }
     return block;
+}
+
+bool Block::has_records() const {
+    return std::ranges::any_of(batches_, [this](const Batch& b) { return view_of(b).count() > 0; });
 }
 
 Block::Batches::const_iterator Block::batch_with(base::Offset offset) const {
@@ -82,6 +92,7 @@ storage::LogRead Block::read(base::Offset from, base::Offset limit, uint32_t max
         out.next = batch->next;
         if (view_of(*batch).count() == 0) out.may_have_empty_batches = true;
         else out.has_record = true;
+        if (batch->ends_read) break;
     }
     if (out.bytes > 0) out.slices.push_back({shared_from_this(), first->position, out.bytes});
     return out;

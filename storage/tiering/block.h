@@ -21,7 +21,9 @@ class Block final : public io::File, public std::enable_shared_from_this<Block> 
     static base::Result<std::shared_ptr<const Block>> parse(std::string key, base::Bytes);
 
     base::Offset end() const { return batches_.back().next; }
-    /// As storage::Log::read(), but passes over leading batches that have no records.
+    bool has_records() const;
+    /// As storage::Log::read(), but passes over leading batches that have no records. It ends with
+    /// an aborted transaction that has no marker, which a consumer forgets only with its fetch.
     storage::LogRead read(base::Offset from, base::Offset limit, uint32_t max_bytes,
                           bool at_least_one) const;
     storage::AbortedSearch aborted(base::Offset from, base::Offset to) const {
@@ -47,6 +49,7 @@ class Block final : public io::File, public std::enable_shared_from_this<Block> 
         base::Offset next = 0;
         uint32_t position = 0;
         uint32_t size = 0;
+        bool ends_read = false;
     };
     using Batches = std::vector<Batch>;
 

@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "spdlog/fmt/fmt.h"
+#include "storage/tiering/source_block.h"
+
 namespace tiering {
 
 using io::object::Store;
@@ -38,34 +41,54 @@ void Bucket::put_manifest(const std::string& key, const Manifest& manifest,
 }
 
 template <class T, class Parse>
-void Bucket::get(const std::string& key, std::optional<io::object::Range> range, Parse parse,
-                 Done<base::Result<T>> done) {
-    auto open = [this, place = SealedPlace{key, range ? range->position : 0},
+Bucket::Done<base::Result<base::Bytes>> Bucket::parsed(SealedPlace place, Parse parse,
+                                                       Done<base::Result<T>> done) {
+    auto open = [this, place = std::move(place),
                  parse = std::move(parse)](base::Bytes bytes) -> base::Result<T> {
         const base::Status opened = keys_.open(bytes, place);
-        base::Result<T> parsed = opened.ok() ? parse(std::move(bytes)) : opened;
-        if (parsed.ok()) return parsed;
-        return base::Status(parsed.status().code(),
-                            "object " + place.key + ": " + base::message(parsed.status()));
+        base::Result<T> result = opened.ok() ? parse(std::move(bytes)) : opened;
+        if (result.ok()) return result;
+        return base::Status(result.status().code(),
+                            "object " + place.key + ": " + base::message(result.status()));
     };
-    store_.get(
-        key, range,
-        [this, open = std::move(open),
-         done = on_shard(std::move(done))](base::Result<base::Bytes> bytes) mutable {
-            if (!bytes.ok()) return done(bytes.status());
-            threads_.block([open = std::move(open), bytes = *std::move(bytes),
-                            done = std::move(done)]() mutable { done(open(std::move(bytes))); });
-        });
+    return [this, open = std::move(open),
+            done = on_shard(std::move(done))](base::Result<base::Bytes> bytes) mutable {
+        if (!bytes.ok()) return done(bytes.status());
+        threads_.block([open = std::move(open), bytes = *std::move(bytes),
+                        done = std::move(done)]() mutable { done(open(std::move(bytes))); });
+    };
 }
 
 void Bucket::get_block(const std::string& key, const BlockRef& ref,
                        Done<base::Result<BlockPtr>> done) {
+    if (ref.source) return get_source_block(key, ref, std::move(done));
     const auto parse = [key, end = ref.end](base::Bytes bytes) -> base::Result<BlockPtr> {
         ASSIGN_OR_RETURN(auto block, Block::parse(key, std::move(bytes)));
         if (block->end() != end) return base::data_loss("it does not end as its manifest says");
         return block;
     };
-    get<BlockPtr>(key, io::object::Range{ref.position, ref.size}, parse, std::move(done));
+    store_.get(key, io::object::Range{ref.position, ref.size},
+               parsed<BlockPtr>({key, ref.position}, parse, std::move(done)));
+}
+
+void Bucket::get_source_block(const std::string& key, const BlockRef& ref,
+                              Done<base::Result<BlockPtr>> done) {
+    const auto parse = [key, source = ref.source.value_or(Source{}),
+                        end = ref.end](const base::Bytes& chunk) {
+        return source_block(key, chunk, source, end);
+    };
+    auto fill_gap = [this, parse, first = ref.source.value_or(Source{}).first, last = ref.end - 1,
+                     done = std::move(done)](base::Result<BlockPtr> block) mutable {
+        if (!absl::IsNotFound(block.status()) && !absl::IsDataLoss(block.status()))
+            return done(std::move(block));
+        if (accepts_gaps_) return done(parse({}));
+        done(base::Status(
+            block.status().code(),
+            fmt::format("the backup lacks offsets {} to {}: {}; put that object back, or give them "
+                        "up with: moldau broker alter --all --set restore.accept.gaps=true",
+                        first, last, base::message(block.status()))));
+    };
+    get_source_(key, {0, ref.size}, parsed<BlockPtr>({key}, parse, std::move(fill_gap)));
 }
 
 void Bucket::get_manifest(const std::string& key, Done<base::Result<ManifestPtr>> done) {
@@ -73,7 +96,7 @@ void Bucket::get_manifest(const std::string& key, Done<base::Result<ManifestPtr>
         ASSIGN_OR_RETURN(auto manifest, parse_manifest(bytes));
         return std::make_shared<const Manifest>(std::move(manifest));
     };
-    get<ManifestPtr>(key, std::nullopt, parse, std::move(done));
+    store_.get(key, std::nullopt, parsed<ManifestPtr>({key}, parse, std::move(done)));
 }
 
 void Bucket::list(const std::string& folder, Done<base::Result<Keys>> done) {
@@ -81,15 +104,7 @@ void Bucket::list(const std::string& folder, Done<base::Result<Keys>> done) {
 }
 
 void Bucket::remove(Keys keys, Done<base::Status> done) {
-    if (keys.empty()) return on_shard(std::move(done))(base::ok());
-    const std::string key = std::move(keys.back());
-    keys.pop_back();
-    store_.remove(
-        key, on_shard<base::Status>([this, keys = std::move(keys),
-                                     done = std::move(done)](const base::Status& status) mutable {
-            if (status.ok()) remove(std::move(keys), std::move(done));
-            else done(status);
-        }));
+    store_.remove_all(std::move(keys), on_shard(std::move(done)));
 }
 
 }  // namespace tiering

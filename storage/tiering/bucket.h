@@ -1,6 +1,8 @@
 #pragma once
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/io/object/store.h"
@@ -23,10 +25,21 @@ class Bucket {
     using ManifestPtr = std::shared_ptr<const Manifest>;
     using BlockPtr = std::shared_ptr<const Block>;
 
-    Bucket(io::object::Store& store, const KeyRing& keys, io::Shards& threads, io::Shard& shard)
-        : store_(store), keys_(keys), threads_(threads), shard_(shard) {}
+    /// Reads an object of the backup that the cluster was restored from, as Store::get() does.
+    using GetSource = std::function<void(const std::string& key, io::object::Range,
+                                         Done<base::Result<base::Bytes>>)>;
+
+    Bucket(io::object::Store& store, GetSource get_source, const KeyRing& keys, io::Shards& threads,
+           io::Shard& shard)
+        : store_(store),
+          get_source_(std::move(get_source)),
+          keys_(keys),
+          threads_(threads),
+          shard_(shard) {}
 
     bool encrypts() const { return keys_.encrypts(); }
+    /// Whether a missing or damaged chunk of that backup gives a block without records.
+    void accept_gaps(bool accepts) { accepts_gaps_ = accepts; }
 
     /// kDataLoss means that the segment is corrupt.
     void put_records(std::string key, UploadSource, const Limits&, Done<base::Result<Uploaded>>);
@@ -34,17 +47,20 @@ class Bucket {
     void get_block(const std::string& key, const BlockRef&, Done<base::Result<BlockPtr>>);
     void get_manifest(const std::string& key, Done<base::Result<ManifestPtr>>);
     void list(const std::string& folder, Done<base::Result<Keys>>);
-    /// Removes one after the other, and stops at the first failure.
+    /// Stops at the first failure.
     void remove(Keys, Done<base::Status>);
 
   private:
     template <class T>
     Done<T> on_shard(Done<T>);
+    /// The callback of a download, which opens and parses it on the pool.
     template <class T, class Parse>
-    void get(const std::string& key, std::optional<io::object::Range>, Parse,
-             Done<base::Result<T>>);
+    Done<base::Result<base::Bytes>> parsed(SealedPlace, Parse, Done<base::Result<T>>);
+    void get_source_block(const std::string& key, const BlockRef&, Done<base::Result<BlockPtr>>);
 
     io::object::Store& store_;
+    const GetSource get_source_;
+    bool accepts_gaps_ = false;
     const KeyRing& keys_;
     io::Shards& threads_;
     io::Shard& shard_;

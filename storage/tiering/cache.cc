@@ -16,6 +16,7 @@ constexpr base::Backoff kDownloadBackoff{100, 5000};
 /// How long a reader may take to return for the rest of a block.
 constexpr base::InstantMs kKeepForReaderMs = 3000;
 constexpr milliseconds kCacheExpiry{10'000};
+constexpr base::InstantMs kLastingFailureMs = 10'000;
 constexpr milliseconds kWaitForRoom{50};
 /// Manifests are small, and always get room. This is what one counts as.
 constexpr uint64_t kManifestBytes = 32 << 10;
@@ -24,6 +25,7 @@ constexpr uint64_t kManifestBytes = 32 << 10;
 
 template <class T, class Start>
 Lookup<T> Cache::look_up(const Key& key, uint64_t bytes, Need need, Start start) {
+    lasting_failure_ = base::ok();
     auto found = downloads_.find(key);
     if (found == downloads_.end()) {
         const uint64_t limit = need == Need::now ? max_bytes_ : max_bytes_ - max_bytes_ / 4;
@@ -44,8 +46,10 @@ Lookup<T> Cache::look_up(const Key& key, uint64_t bytes, Need need, Start start)
             downloaded(key, result.status(), result.value_or(nullptr));
         });
     }
-    if (download.error.ok() || absl::IsUnavailable(download.error)) return nullptr;
-    return download.error;
+    if (!download.error.ok() && !absl::IsUnavailable(download.error)) return download.error;
+    if (shard_.now() - download.first_failed_at >= kLastingFailureMs)
+        lasting_failure_ = download.error;
+    return nullptr;
 }
 
 Lookup<Block> Cache::block(const std::string& key, const BlockRef& ref, Need need) {
@@ -75,6 +79,7 @@ void Cache::downloaded(const Key& key, const base::Status& status,
         downloaded_bytes_ += download.bytes;
     } else {
         ++failed_downloads_;
+        if (download.failures == 0) download.first_failed_at = shard_.now();
         if (download.failures == 0 && absl::IsUnavailable(status))
             spdlog::warn("download from the bucket failed, retrying: {}", base::message(status));
         download.retry_at = shard_.now() + kDownloadBackoff.delay_ms(download.failures++);

@@ -41,6 +41,10 @@ class Cache {
     /// Drops the waiters without calling them.
     void stop();
 
+    /// Why the last lookup has returned null, if its download has failed for ten seconds.
+    base::Status take_lasting_failure() { return std::exchange(lasting_failure_, base::ok()); }
+
+    uint64_t max_bytes() const { return max_bytes_; }
     uint64_t used_bytes() const { return used_bytes_; }
     uint64_t downloaded_bytes() const { return downloaded_bytes_; }
     uint64_t failed_downloads() const { return failed_downloads_; }
@@ -53,6 +57,7 @@ class Cache {
         uint64_t bytes = 0;
         bool is_running = false;
         int failures = 0;
+        base::InstantMs first_failed_at = 0;
         base::InstantMs retry_at = 0;
         base::InstantMs needed_until = 0;  // not evicted for another before then
     };
@@ -78,6 +83,7 @@ class Cache {
     std::map<Key, Download> downloads_;
     uint64_t used_bytes_ = 0;
     bool lacked_room_ = false;  // at the last lookup of a block that is needed now
+    base::Status lasting_failure_;
     Waiters waiters_;
     std::unique_ptr<io::Timer> expiry_;
     bool stopped_ = false;

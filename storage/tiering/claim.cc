@@ -14,16 +14,33 @@ namespace {
 
 using io::object::Store;
 
-base::Result<int64_t> bucket_id_in(const base::Result<base::Bytes>& claim,
-                                   const std::string& cluster_id) {
-    RETURN_IF_ERROR(claim.status());
+std::map<std::string, std::string> properties_in(base::View object) {
     std::map<std::string, std::string> values;
-    for (std::string_view text = base::as_text(*claim); !text.empty();) {
+    for (std::string_view text = base::as_text(object); !text.empty();) {
         const std::string_view line = base::take_line(text);
         if (const size_t equals = line.find('='); equals != std::string_view::npos)
             values.emplace(base::trimmed(line.substr(0, equals)),
                            base::trimmed(line.substr(equals + 1)));
     }
+    return values;
+}
+
+base::Status awaits_objection() {
+    return absl::AbortedError(
+        "this broker's disk was last used in another place or before a reboot, so it waits 30 s "
+        "for a broker that still runs on a copy");
+}
+
+base::Status is_copy_of_a_disk() {
+    return base::precondition(
+        "another running broker uses this bucket with a copy of this broker's disk. If this one is "
+        "the clone, remove its bucket.url; otherwise stop the clone, and restart this one");
+}
+
+base::Result<int64_t> bucket_id_in(const base::Result<base::Bytes>& claim,
+                                   const std::string& cluster_id) {
+    RETURN_IF_ERROR(claim.status());
+    auto values = properties_in(*claim);
     int64_t id = 0;
     if (values["cluster.id"].empty() || !absl::SimpleAtoi(values["bucket.id"], &id))
         return base::data_loss(claim_key + " in the bucket lacks cluster.id or bucket.id");
@@ -44,8 +61,10 @@ void claim_bucket(Store& store, const std::string& cluster_id, std::optional<int
         [&store, cluster_id, new_bucket_id, done = std::move(done)](const auto& claim) mutable {
             if (!absl::IsNotFound(claim.status())) return done(bucket_id_in(claim, cluster_id));
             if (!new_bucket_id)
-                return done(base::precondition("the bucket has no " + claim_key +
-                                               ": correct bucket.url, or mount its folder"));
+                return done(base::precondition(
+                    "the bucket has no " + claim_key +
+                    ": correct bucket.url, or mount its folder. If that object was deleted, or the "
+                    "bucket is meant to be new: moldau bucket claim"));
             const auto text =
                 absl::StrCat("cluster.id=", cluster_id, "\nbucket.id=", *new_bucket_id, "\n");
             const base::View body = base::as_bytes(text);
@@ -61,6 +80,49 @@ void claim_bucket(Store& store, const std::string& cluster_id, std::optional<int
             store.put(claim_key, {body.begin(), body.end()}, Store::Put::if_absent,
                       std::move(read_back));
         });
+}
+
+void DiskClaim::check(base::InstantMs now, base::Function<void(base::Status)> done) {
+    if (is_copy_) return done(is_copy_of_a_disk());
+    store_.get(key_, std::nullopt, [this, now, done = std::move(done)](const auto& stored) mutable {
+        if (stored.ok()) return decide(*stored, now, std::move(done));
+        if (absl::IsNotFound(stored.status()))
+            return write(place_, "", Store::Put::if_absent, std::move(done));
+        // The owner may not have seen the question either.
+        if (asked_at_) asked_at_ = now;
+        done(stored.status());
+    });
+}
+
+void DiskClaim::decide(base::View stored, base::InstantMs now,
+                       base::Function<void(base::Status)> done) {
+    auto values = properties_in(stored);
+    const std::string owner = values["owner"], challenger = values["challenger"];
+    if (owner == place_) {
+        asked_at_.reset();
+        if (challenger.empty()) return done(base::ok());
+        return write(place_, "", Store::Put::always, std::move(done));  // the objection
+    }
+    if (!asked_at_)
+        return write(owner, place_, Store::Put::always,
+                     [this, now, done = std::move(done)](const base::Status& status) mutable {
+                         if (status.ok()) asked_at_ = now;
+                         done(status.ok() ? awaits_objection() : status);
+                     });
+    is_copy_ = challenger != place_;
+    if (is_copy_) return done(is_copy_of_a_disk());
+    if (now - *asked_at_ < wait_ms) return done(awaits_objection());
+    write(place_, "", Store::Put::always, std::move(done));
+}
+
+void DiskClaim::write(const std::string& owner, const std::string& challenger, Store::Put how,
+                      base::Function<void(base::Status)> done) {
+    const auto text = absl::StrCat("owner=", owner, "\nchallenger=", challenger, "\n");
+    const base::View body = base::as_bytes(text);
+    store_.put(key_, {body.begin(), body.end()}, how,
+               [done = std::move(done)](const base::Status& status) mutable {
+                   done(absl::IsAlreadyExists(status) ? awaits_objection() : status);
+               });
 }
 
 }  // namespace tiering

@@ -2,7 +2,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
+#include "common/base/time.h"
 #include "common/io/object/store.h"
 
 namespace tiering {
@@ -16,5 +18,32 @@ inline const std::string claim_key = "moldau-bucket.properties";
 void claim_bucket(io::object::Store&, const std::string& cluster_id,
                   std::optional<int64_t> new_bucket_id,
                   base::Function<void(base::Result<int64_t>)> done);
+
+/// Tells a broker from a copy of its disk, which has the same metadata. The bucket names the place
+/// where each disk is used. A broker in another place asks there, and takes over if nobody objects.
+class DiskClaim {
+  public:
+    /// The owner must check more often than this.
+    static constexpr base::InstantMs wait_ms = 30'000;
+
+    /// No two running brokers have the same `place`.
+    DiskClaim(io::object::Store& store, const std::string& disk_id, std::string place)
+        : store_(store), key_("disks/" + disk_id), place_(std::move(place)) {}
+
+    /// One call at a time. `done` runs on any thread: with kAborted while it waits for an
+    /// objection, and with kFailedPrecondition for good after one.
+    void check(base::InstantMs now, base::Function<void(base::Status)> done);
+
+  private:
+    void decide(base::View stored, base::InstantMs now, base::Function<void(base::Status)> done);
+    void write(const std::string& owner, const std::string& challenger, io::object::Store::Put,
+               base::Function<void(base::Status)> done);
+
+    io::object::Store& store_;
+    const std::string key_;
+    const std::string place_;
+    std::optional<base::InstantMs> asked_at_;
+    bool is_copy_ = false;
+};
 
 }  // namespace tiering

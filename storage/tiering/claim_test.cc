@@ -46,5 +46,45 @@ TEST(Claim, ADamagedClaimIsNotReplaced) {
     EXPECT_TRUE(store.objects[claim_key].empty());
 }
 
+base::Status checked(DiskClaim& claim, base::InstantMs now) {
+    base::Status out;
+    claim.check(now, [&](const base::Status& status) { out = status; });
+    return out;
+}
+
+TEST(DiskClaim, ACopyIsRefusedForGoodOnceTheOwnerObjects) {
+    io::object::MemoryStore store;
+    DiskClaim owner(store, "disk", "here"), copy(store, "disk", "there");
+    EXPECT_EQ(checked(owner, 0), base::ok());
+    EXPECT_TRUE(absl::IsAborted(checked(copy, 0)));
+    EXPECT_EQ(checked(owner, 10'000), base::ok());
+    EXPECT_TRUE(absl::IsFailedPrecondition(checked(copy, 11'000)));
+    EXPECT_TRUE(absl::IsFailedPrecondition(checked(copy, 1'000'000)));
+}
+
+TEST(DiskClaim, ARestartNeedsNoWaitAndAMovedDiskTakesOver) {
+    io::object::MemoryStore store;
+    DiskClaim first(store, "disk", "here"), restarted(store, "disk", "here"),
+        moved(store, "disk", "there");
+    EXPECT_EQ(checked(first, 0), base::ok());
+    EXPECT_EQ(checked(restarted, 0), base::ok());
+    EXPECT_TRUE(absl::IsAborted(checked(moved, 0)));
+    EXPECT_TRUE(absl::IsAborted(checked(moved, DiskClaim::wait_ms - 1)));
+    EXPECT_EQ(checked(moved, DiskClaim::wait_ms), base::ok());
+    EXPECT_TRUE(absl::IsAborted(checked(restarted, DiskClaim::wait_ms)));
+}
+
+TEST(DiskClaim, AnOutageOfTheStoreDoesNotCountAsSilence) {
+    io::object::MemoryStore store;
+    DiskClaim owner(store, "disk", "here"), copy(store, "disk", "there");
+    EXPECT_EQ(checked(owner, 0), base::ok());
+    EXPECT_TRUE(absl::IsAborted(checked(copy, 0)));
+    auto serve =
+        std::exchange(store.on_call, [](auto call) { call.respond(base::unavailable("")); });
+    EXPECT_TRUE(absl::IsUnavailable(checked(copy, 60'000)));
+    store.on_call = std::move(serve);
+    EXPECT_TRUE(absl::IsAborted(checked(copy, 61'000)));
+}
+
 }  // namespace
 }  // namespace tiering

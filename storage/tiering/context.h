@@ -39,9 +39,11 @@ struct Context {
     io::MemoryBudget& upload_memory;  // shared by all shards
     base::Function<uint64_t()> random;
     Limits limits = {};
-    /// The outcome of the last claim_bucket(); unset before the first.
+    /// The id if this broker may write to the bucket; unset while it waits to know.
     std::optional<base::Result<int64_t>> bucket_id = {};
     uint64_t uploaded_bytes = 0;
+    /// Gets each failure of a partition that a retry has not ended.
+    base::Function<void(std::string)> on_lasting_failure = [](const std::string&) {};
 };
 
 }  // namespace tiering

@@ -57,5 +57,17 @@ TEST(StoredFormat, ObjectsOfFormat1AreRead) {
                 ::testing::ElementsAre(storage::AbortedTransaction{{5}, 3, 9}));
 }
 
+TEST(StoredFormat, AManifestThatRefersToABackupIsRead) {
+    const std::string stored =
+        absl::HexStringToBytes("0a1b0a0163180420093a0408042009420a080312060805100718014809");
+    const Entry expected{.name = "c",
+                         .end = 4,
+                         .bytes = 9,
+                         .max_timestamp = 0,
+                         .blocks = {{4, 0, 0, 9, Source{0, 3, {{5, 7, true}}}}},
+                         .source_bytes = 9};
+    EXPECT_EQ(parse_manifest(base::as_bytes(stored)).value(), Manifest{expected});
+}
+
 }  // namespace
 }  // namespace tiering

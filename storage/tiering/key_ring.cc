@@ -86,6 +86,13 @@ base::Result<KeyRing> KeyRing::parse(std::string_view text) {
     return ring;
 }
 
+std::vector<std::string> KeyRing::ids() const {
+    std::vector<std::string> out;
+    out.reserve(keys_.size());
+    for (const Key& key : keys_) out.push_back(absl::BytesToHexString(key.id));
+    return out;
+}
+
 KeyRing KeyRing::without_other_keys() const {
     KeyRing ring = *this;
     if (has_other_keys()) ring.keys_.resize(1);

@@ -27,6 +27,8 @@ class KeyRing {
 
     bool encrypts() const { return !keys_.empty(); }
     bool has_other_keys() const { return keys_.size() > 1; }
+    /// In hexadecimal, in the order of the file. They reveal nothing of the keys.
+    std::vector<std::string> ids() const;
     /// Has only the key that encrypts.
     KeyRing without_other_keys() const;
     /// Seals, in place, the bytes of an object from `place.position` to its end.

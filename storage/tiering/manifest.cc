@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "proto/tiering.pb.h"
+#include "storage/tiering/names.h"
 
 namespace tiering {
 
@@ -16,7 +17,30 @@ bool is_well_formed(const Entry& entry) {
            (entry.is_page() || entry.blocks.back().end == entry.end);
 }
 
+using StoredSource = moldau::tiering::v1::Manifest::Source;
+
+void write_source(const Source& source, StoredSource& out) {
+    out.set_epoch(source.epoch);
+    for (const Source::Ending& ending : source.endings) {
+        auto& stored = *out.add_endings();
+        stored.set_producer_id(ending.producer_id);
+        stored.set_offset(ending.offset);
+        stored.set_is_aborted(ending.is_aborted);
+    }
+}
+
+Source read_source(const StoredSource& stored, base::Offset first) {
+    Source out{first, stored.epoch()};
+    for (const auto& ending : stored.endings())
+        out.endings.push_back({ending.producer_id(), ending.offset(), ending.is_aborted()});
+    return out;
+}
+
 }  // namespace
+
+std::string object_key(const std::string& partition_folder, const Entry& entry) {
+    return (entry.is_in_backup() ? backup_data_folder : partition_folder) + entry.name;
+}
 
 base::Bytes serialize(const Manifest& manifest) {
     moldau::tiering::v1::Manifest message;
@@ -28,12 +52,15 @@ base::Bytes serialize(const Manifest& manifest) {
         out.set_bytes(entry.bytes);
         out.set_max_timestamp(entry.max_timestamp);
         out.set_uploaded_ms(entry.uploaded_ms);
+        out.set_source_bytes(entry.source_bytes);
+        out.set_lost_offsets(entry.lost_offsets);
         for (const BlockRef& block : entry.blocks) {
             auto& stored = *out.add_blocks();
             stored.set_end(block.end);
             stored.set_max_timestamp(block.max_timestamp);
             stored.set_position(block.position);
             stored.set_size(block.size);
+            if (block.source) write_source(*block.source, *out.mutable_source());
         }
     }
     base::Bytes bytes(message.ByteSizeLong());
@@ -53,6 +80,10 @@ base::Result<Manifest> parse_manifest(base::View bytes) {
         for (const auto& block : stored.blocks())
             entry.blocks.push_back(
                 {block.end(), block.max_timestamp(), block.position(), block.size()});
+        entry.source_bytes = stored.source_bytes();
+        entry.lost_offsets = stored.lost_offsets();
+        if (stored.has_source() && !entry.is_page())
+            entry.blocks.front().source = read_source(stored.source(), entry.first);
         // An empty batch that compaction has left may begin within the previous object.
         const bool follows = manifest.empty() || (entry.first <= manifest.back().end &&
                                                   manifest.back().end < entry.end);
@@ -79,6 +110,8 @@ Entry page_entry(std::string name, const Manifest& page) {
     Entry out{.name = std::move(name), .first = page.front().first, .end = page.back().end};
     for (const Entry& entry : page) {
         out.bytes += entry.bytes;
+        out.source_bytes += entry.source_bytes;
+        out.lost_offsets += entry.lost_offsets;
         out.max_timestamp = std::max(out.max_timestamp, entry.max_timestamp);
     }
     return out;
@@ -86,6 +119,7 @@ Entry page_entry(std::string name, const Manifest& page) {
 
 size_t count_expired(const Manifest& manifest, base::Offset start, const base::TierConfig& config,
                      uint64_t local_bytes, base::TimestampMs now) {
+    now = config.retention_pause.clock(now, config.retention_ms);
     uint64_t total = local_bytes;
     for (const Entry& entry : manifest) total += entry.bytes;
     size_t count = 0;

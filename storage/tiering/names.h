@@ -9,6 +9,9 @@
 /// The keys of the objects. None is ever written twice.
 namespace tiering {
 
+/// Has the chunks of backups.
+inline const std::string backup_data_folder = "backups/data/";
+
 /// These end with '/'.
 std::string topic_folder(const base::TopicId&);
 std::string partition_folder(const base::TopicPartition&);

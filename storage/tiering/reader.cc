@@ -21,7 +21,10 @@ Lookup<T> ending_at(base::Offset end, Lookup<T> lookup) {
 }  // namespace
 
 Reader::Reader(Context& context, const Leadership& leadership)
-    : context_(context), name_(leadership.name), folder_(partition_folder(leadership.id)) {}
+    : context_(context),
+      name_(leadership.name),
+      folder_(partition_folder(leadership.id)),
+      window_blocks_(context.limits.read_ahead_blocks) {}
 
 bool Reader::is_failing() const {
     constexpr base::InstantMs minute_ms = 60'000;
@@ -30,10 +33,12 @@ bool Reader::is_failing() const {
 
 template <class T>
 base::Result<T> Reader::reported(base::Result<T> result) {
-    if (result.ok()) return result;
-    if (!is_failing())
-        spdlog::error("[{}] records in the bucket can't be read: {}", name_,
-                      base::message(result.status()));
+    base::Status failure = result.status();
+    failure.Update(context_.cache.take_lasting_failure());
+    if (failure.ok()) return result;
+    const std::string text = "records in the bucket can't be read: " + base::message(failure);
+    if (!is_failing()) spdlog::error("[{}] {}", name_, text);
+    if (failed_at_ != context_.shard.now()) context_.on_lasting_failure(name_ + ": " + text);
     failed_at_ = context_.shard.now();
     return result;
 }
@@ -58,7 +63,7 @@ base::Result<Reader::Located> Reader::locate_in(const Manifest& manifest, base::
         if (entry->max_timestamp < timestamp) continue;
         for (const BlockRef& block : entry->blocks)
             if (block.end > offset && block.max_timestamp >= timestamp)
-                return Located{Located::found, folder_ + entry->name, block, entry->end};
+                return Located{Located::found, object_key(folder_, *entry), block, entry->end};
         if (!entry->is_page()) continue;
         ASSIGN_OR_RETURN(const auto page,
                          ending_at(entry->end, context_.cache.manifest(folder_ + entry->name)));
@@ -76,7 +81,19 @@ Lookup<Block> Reader::load(const TierView& view, base::Offset offset, Located& l
     if (located.state == Located::absent)
         return base::data_loss(fmt::format("offset {} is neither there nor on disk", offset));
     if (located.state == Located::loading) return nullptr;
-    return ending_at(located.object_end, context_.cache.block(located.key, located.block));
+    auto block = context_.cache.block(located.key, located.block);
+    if (block.ok() && !*block) widen_window(offset);
+    return located.block.source ? block : ending_at(located.object_end, std::move(block));
+}
+
+/// A sequential reader that has to wait is faster than the downloads, so more of them run at once.
+void Reader::widen_window(base::Offset awaited) {
+    if (std::ranges::count(recent_ends_, awaited) == 0) {
+        window_blocks_ = context_.limits.read_ahead_blocks;
+    } else if (std::exchange(last_awaited_, awaited) != awaited) {
+        const size_t most = context_.cache.max_bytes() / context_.limits.block_bytes;
+        window_blocks_ = std::max(window_blocks_, std::min(2 * window_blocks_, most));
+    }
 }
 
 Lookup<Block> Reader::block_at(const TierView& view, base::Offset offset) {
@@ -108,7 +125,7 @@ storage::AbortedSearch Reader::aborted(const TierView& view, base::Offset from, 
 }
 
 void Reader::read_ahead(const TierView& view, base::Offset from) {
-    for (size_t i = 0; i < context_.limits.read_ahead_blocks; ++i) {
+    for (size_t i = 0; i < window_blocks_; ++i) {
         const auto next = locate(view, from);
         if (!next.ok() || next->state != Located::found) return;
         context_.cache.block(next->key, next->block, Cache::Need::soon).IgnoreError();

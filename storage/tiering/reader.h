@@ -38,7 +38,8 @@ class Reader {
     /// Where the first record with at least this timestamp is, if the tier has one.
     base::Result<std::optional<Search>> find(const TierView&, base::TimestampMs target);
 
-    /// Whether a read has failed in the last minute.
+    /// Whether a read has failed in the last minute, or has waited for a download that keeps
+    /// failing.
     bool is_failing() const;
 
   private:
@@ -57,6 +58,7 @@ class Reader {
     Lookup<Block> load(const TierView&, base::Offset, Located&);
     base::Result<std::optional<Search>> search(const TierView&, base::TimestampMs target);
     base::Result<std::optional<base::TimestampMs>> largest_timestamp(const TierView&);
+    void widen_window(base::Offset awaited);
     void read_ahead(const TierView&, base::Offset from);
     /// Logs a failure, unless there was one lately.
     template <class T>
@@ -65,6 +67,8 @@ class Reader {
     Context& context_;
     const std::string name_;
     const std::string folder_;
+    size_t window_blocks_;  // how many are read ahead
+    base::Offset last_awaited_ = -1;
     std::optional<base::InstantMs> failed_at_;
     /// Where the last reads ended: a reader that continues at one of them is sequential.
     std::array<base::Offset, 4> recent_ends_{-1, -1, -1, -1};

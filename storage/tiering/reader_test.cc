@@ -103,6 +103,16 @@ TEST_F(ReaderTest, AnUnavailableStoreIsNoError) {
     EXPECT_EQ(read(0)->next, 2);
 }
 
+TEST_F(ReaderTest, ARefusalThatLastsMakesThePartitionFail) {
+    upload();
+    store_status = base::unavailable("403");
+    for (int second = 0; second < 12; ++second) {
+        EXPECT_EQ(read(0)->bytes, 0);
+        shards.pass(std::chrono::seconds(1));
+    }
+    EXPECT_TRUE(reader.is_failing());
+}
+
 TEST_F(ReaderTest, ADownloadContinuesAfterItsWaiterHasGivenUp) {
     upload();
     const auto is_loaded = [&] {

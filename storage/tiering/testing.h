@@ -99,7 +99,12 @@ class FakeBroker final : public Committer {
     using Done = base::Function<void(base::Status)>;
 
     FakeBroker(io::FakeShards& shards, io::object::Store& store, uint64_t cache_bytes = 1 << 20)
-        : bucket(store, keys, shards, shards.at(0)),
+        : bucket(
+              store,
+              [&store](const auto& key, auto range, auto done) {
+                  store.get(key, range, std::move(done));
+              },
+              keys, shards, shards.at(0)),
           cache(bucket, shards.at(0), cache_bytes),
           context{shards.at(0), bucket,   cache, *this, memory, [] { return next_random++; },
                   kLimits,      kBucketId} {}

@@ -14,7 +14,7 @@ struct Limits {
     uint32_t block_bytes = 4 << 20;  // a larger batch is a block of its own
     size_t blocks_per_object = 8;
     size_t entries_per_page = 64;
-    size_t read_ahead_blocks = 6;
+    size_t read_ahead_blocks = 6;  // at first
 
     uint64_t object_bytes() const { return uint64_t{block_bytes} * blocks_per_object; }
 };

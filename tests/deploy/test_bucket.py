@@ -73,6 +73,17 @@ def test_the_chart_restores_to_all_its_pods_from_a_values_file(tmp_path):
         "0,1,2,3,4", "1000000", "86400000")
 
 
+def test_the_backups_store_has_options_and_credentials_of_its_own(tmp_path):
+    text = helm(*RESTORE, "restore.acceptGaps=true", "restore.secret=old", r"restore.options.bucket\.region=eu-west-1")
+    validate(tmp_path, {"chart": text})
+    pod = pod_of(text)
+    restore, = pod["initContainers"]
+    assert {"--accept-gaps", "--from-set=bucket.region=eu-west-1",
+            "--from-set=bucket.credentials.file=/etc/moldau/restore/credentials"} <= set(restore["args"])
+    for container in (restore, pod["containers"][0]):
+        assert "/etc/moldau/restore" in [mount["mountPath"] for mount in container["volumeMounts"]]
+
+
 def test_web_identity_without_a_key_needs_no_secret(tmp_path):
     text = helm(*BUCKET, "bucket.roleArn=arn:aws:iam::111122223333:role/moldau", "bucket.keySecret=",
                 "bucket.backupIntervalMs=0")

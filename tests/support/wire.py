@@ -92,6 +92,7 @@ APIS = {
     "CreateBackup": (20004, range(0, 1), 0),
     "DescribeBackups": (20005, range(0, 1), 0),
     "CutBackup": (20006, range(0, 1), 0),
+    "ClaimBucket": (20007, range(0, 1), 0),
 }
 
 

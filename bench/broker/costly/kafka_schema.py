@@ -30,6 +30,7 @@ OWN_APIS = {
     "DescribeDeletedTopics": _fields(Name="string"),
     "CreateBackup": _fields(Full="bool"),
     "DescribeBackups": _fields(Refresh="bool"),
+    "ClaimBucket": _fields(BrokerId="int32"),
     "CutBackup": _fields(Id="uuid", Action="int8", DurationMs="int32", Topics="int8"),
 }
 

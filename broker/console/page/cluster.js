@@ -51,7 +51,8 @@ export async function overview({ signal }) {
   };
 }
 
-function examplesTitle({ examples, partitions, moves }) {
+function examplesTitle({ examples, partitions, moves, changes }) {
+  if (changes[0].kind.startsWith("topic_")) return examples.length < partitions ? `${examples.length} of ${number(partitions)} topics` : "Topics";
   if (examples.length < partitions) return `${examples.length} of ${number(partitions)} ${moves ? "events" : "partitions"}`;
   return moves ? "Moves" : "Partitions";
 }

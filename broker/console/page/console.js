@@ -1,5 +1,6 @@
 // The router: shows the page that the URL names, such as "#/topic/orders/messages?from=end".
 import { ping } from "./api.js";
+import { backups } from "./backups.js";
 import { broker, controllers, overview, timeline } from "./cluster.js";
 import { el, named, time, update } from "./dom.js";
 import { group, groups } from "./groups.js";
@@ -9,7 +10,7 @@ import { security } from "./security.js";
 import { pause, refreshFailed, warn } from "./status.js";
 import { partitions, topic, topics } from "./topics.js";
 
-const pages = { "": overview, topics, topic, partitions, groups, group, schemas, subject, links, link: oneLink, timeline, controllers, broker, security };
+const pages = { "": overview, topics, topic, partitions, groups, group, schemas, subject, links, link: oneLink, backups, timeline, controllers, broker, security };
 const main = document.getElementById("main");
 
 let navigation = new AbortController();

@@ -41,7 +41,10 @@ export class TopicStats {
     if (this.#sizes?.error) return unknown(this.#sizes.error);
     const size = entry(this.#sizes, topic);
     if (size === undefined) return loading();
-    return size === null ? unknown(partitionMissing) : bytes(size);
+    if (size === null) return unknown(partitionMissing);
+    const tiered = entry({ topics: this.#sizes.bucket }, topic);
+    if (tiered === undefined) return bytes(size);
+    return [bytes(size), " on disk, ", tiered === null ? unknown("A leader has not read the bucket yet.") : bytes(tiered), " in the bucket"];
   }
 
   /** Messages a second, over the last minute or since the page was opened. */

@@ -72,9 +72,8 @@ struct BackupCreate {
                         counted(one.topics, "topic").c_str(), bytes_text(one.bytes).c_str(),
                         bytes_text(std::min(one.uploaded_bytes, one.bytes)).c_str());
         if (one.incomplete_partitions > 0)
-            print_warning("it lacks the oldest records of " +
-                          counted(one.incomplete_partitions, "partition") +
-                          ", which were deleted while it was taken");
+            print_warning("it is incomplete in " + counted(one.incomplete_partitions, "partition") +
+                          ", such as " + one.first_gap);
     }
 };
 
@@ -83,25 +82,28 @@ struct BackupList {
     BackupChoice choice;
 
     base::Status run() const {
-        const bool reads_bucket = !choice.url.empty() || !choice.configuration.file.empty();
+        const bool reads_bucket =
+            !choice.url.empty() || !choice.store_file.empty() || !choice.configuration.file.empty();
         ASSIGN_OR_RETURN(const auto backups, reads_bucket ? from_bucket() : from_cluster());
         Table table({"ID", "AS OF", "TOPICS", "PARTITIONS", "SIZE", "UPLOADED", "NOTE"});
         auto json = Json::array();
         for (const auto& one : backups) {
             json.push_back(backup_json(one));
-            const std::string note =
-                one.incomplete_partitions > 0
-                    ? counted(one.incomplete_partitions, "incomplete partition")
-                    : "";
             if (!one.error.empty())
                 table.add({std::to_string(one.id), "?", "?", "?", "?", "?", one.error});
             else
                 table.add({std::to_string(one.id), utc_text(one.time_ms),
                            std::to_string(one.topics), std::to_string(one.partitions),
-                           bytes_text(one.bytes), bytes_text(one.uploaded_bytes), note});
+                           bytes_text(one.bytes), bytes_text(one.uploaded_bytes), note_on(one)});
         }
         print_table_or_json(common.format, table, json);
         return base::ok();
+    }
+
+    static std::string note_on(const kafka::BackupSummary& one) {
+        if (one.incomplete_partitions > 0)
+            return counted(one.incomplete_partitions, "incomplete partition");
+        return one.excluded_topics > 0 ? counted(one.excluded_topics, "excluded topic") : "";
     }
 
     base::Result<std::vector<kafka::BackupSummary>> from_bucket() const {
@@ -135,7 +137,11 @@ struct BackupVerify {
                 bucket->objects(), manifest, threads,
                 ReadProgress("verifying", static_cast<uint64_t>(summary.bytes)).callback()));
         if (common.format == Format::json) {
+            auto gaps = Json::array();
+            for (int i = 0; i < manifest.incomplete_partitions_size(); ++i)
+                gaps.push_back(backup::gap_text(manifest, i));
             print_json({{"backup", backup_json(summary)},
+                        {"incomplete", gaps},
                         {"objects", result.objects},
                         {"problems", result.problems}});
         } else {
@@ -146,15 +152,15 @@ struct BackupVerify {
                             counted(static_cast<int64_t>(result.objects), "object").c_str(),
                             bytes_text(summary.bytes).c_str());
         }
-        if (const std::string warning = incomplete_warning(manifest); !warning.empty())
-            print_warning(warning);
+        for (const std::string& warning : incomplete_warnings(manifest)) print_warning(warning);
         if (result.problems.empty()) return base::ok();
         return with_exit_code(
-            Exit::unmet, base::data_loss(absl::StrCat(
-                             "backup ", manifest.id(),
-                             " can't be restored: ", counted(std::ssize(result.problems), "object"),
-                             " can't be read\nOther backups may share them. For a new one that "
-                             "shares none: moldau backup create --full")));
+            Exit::unmet,
+            base::data_loss(absl::StrCat(
+                "backup ", manifest.id(),
+                " can't be restored whole: ", counted(std::ssize(result.problems), "object"),
+                " can't be read\nOther backups may share them. For a new one that "
+                "shares none: moldau backup create --full. To restore the rest: --accept-gaps")));
     }
 };
 

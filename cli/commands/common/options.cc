@@ -21,6 +21,13 @@ void add_bucket_options(CLI::App& command, BackupChoice& to) {
     command
         .add_option("--from", to.url, "The bucket.url of the cluster that has taken the backups")
         ->type_name("URL");
+    command
+        .add_option("--from-config", to.store_file,
+                    "A properties file with that cluster's bucket.* options, if its store differs")
+        ->type_name("FILE");
+    each_once(
+        command.add_option("--from-set", to.store_options,
+                           "KEY=VALUE for that store alone, such as bucket.region=eu-west-1"));
     add_configuration_options(command, to.configuration);
 }
 

@@ -1,5 +1,4 @@
 #include <spdlog/spdlog.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <cctype>
@@ -7,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "broker/exposure.h"
 #include "broker/memory_limit.h"
 #include "broker/node/node.h"
 #include "broker/settings.h"
@@ -114,16 +114,6 @@ void warn_of_open_replication(const broker::Settings& settings) {
         cluster.listener);
 }
 
-/// A node that restricts its clients must not leave records and SCRAM verifiers to every user of
-/// the machine. Before any thread starts, as the mask can only be read by changing it.
-void restrict_new_files(const broker::Settings& settings) {
-    const auto has_logins = [](const auto& listener) {
-        return config::uses_sasl(listener.protocol);
-    };
-    if (settings.authorizer || std::ranges::any_of(settings.listeners, has_logins))
-        ::umask(::umask(0) | S_IRWXO);
-}
-
 void warn_of_no_watchdog(const std::string& cause) {
     spdlog::warn("no watchdog, so clients wait for their timeouts if this process freezes: {}",
                  cause);
@@ -165,7 +155,7 @@ base::Status Serve::run() const {
     for (const auto& limit : properties.unenforced)
         spdlog::warn("{}: {} is not enforced: {}", limit.from, limit.key, limit.why);
     const broker::Settings settings = settings_within_memory_limit(properties);
-    restrict_new_files(settings);
+    broker::restrict_new_files(settings);
     raise_open_files(settings.max_connections);
     storage::OpenFiles::of_process().set_descriptor_limit(io::descriptor_limit());
     warn_of_single_endpoint(settings);

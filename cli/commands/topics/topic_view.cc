@@ -11,12 +11,14 @@
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/time_text.h"
 #include "common/base/contains.h"
+#include "common/config/bucket_options.h"
 #include "common/kafka/messages/describe_log_dirs.h"
 
 namespace cli {
 namespace {
 
-using Sizes = std::map<base::PartitionIndex, int64_t>;
+using Sizes =
+    std::map<base::PartitionIndex, kafka::DescribeLogDirsResponse::DescribeLogDirsPartition>;
 
 base::Result<std::vector<Config>> find_configs(KafkaClient& client, const std::string& topic,
                                                bool with_defaults) {
@@ -41,11 +43,12 @@ base::Status add_sizes(KafkaClient& client, int32_t id,
     for (const auto& directory : response.results)
         for (const auto& found : directory.topics)
             for (const auto& p : found.partitions)
-                if (!p.is_future_key) out[p.partition_index] = p.partition_size;
+                if (!p.is_future_key) out[p.partition_index] = p;
     return base::ok();
 }
 
-/// Bytes on the leaders' disks, of the partitions whose leaders have just responded.
+/// The sizes on the leaders' disks and in the bucket, of the partitions whose leaders have just
+/// responded.
 base::Result<Sizes> find_sizes(KafkaClient& client, const OffsetListing& listing) {
     std::set<TopicPartition> partitions;
     for (const auto& [partition, found] : listing.resolved) partitions.insert(partition);
@@ -64,19 +67,51 @@ Json partitions_json(const Topic& topic, const OffsetListing& listing, const Siz
         const auto found = listing.resolved.find({topic.name.value_or(""), p.partition_index});
         const bool known = found != listing.resolved.end();
         const auto size = sizes.find(p.partition_index);
-        out.push_back({{"partition", p.partition_index},
-                       {"leader", p.leader_id},
-                       {"epoch", p.leader_epoch},
-                       {"isr", p.isr_nodes},
-                       {"replicas", p.replica_nodes},
-                       {"start", known ? Json(found->second.range.start) : Json()},
-                       {"high_watermark", known ? Json(found->second.high_watermark) : Json()},
-                       {"bytes", size == sizes.end() ? Json() : Json(size->second)}});
+        const bool has_size = size != sizes.end();
+        out.push_back(
+            {{"partition", p.partition_index},
+             {"leader", p.leader_id},
+             {"epoch", p.leader_epoch},
+             {"isr", p.isr_nodes},
+             {"replicas", p.replica_nodes},
+             {"start", known ? Json(found->second.range.start) : Json()},
+             {"high_watermark", known ? Json(found->second.high_watermark) : Json()},
+             {"bytes", has_size ? Json(size->second.partition_size) : Json()},
+             {"bucket_bytes",
+              has_size && size->second.tier_bytes >= 0 ? Json(size->second.tier_bytes) : Json()},
+             {"lost_offsets", has_size ? Json(size->second.lost_offsets) : Json()}});
     }
     return out;
 }
 
 std::string or_dash(const Json& number) { return number.is_null() ? "-" : number.dump(); }
+
+std::string size_or_dash(const Json& bytes) { return bytes.is_null() ? "-" : bytes_text(bytes); }
+
+void print_partitions(const Json& partitions, const std::vector<Config>& configs) {
+    const bool is_tiered = std::ranges::any_of(configs, [](const Config& c) {
+        return c.name == config::remote_storage_enable && c.value == "true";
+    });
+    std::vector<std::string> heads{"P",     "LEADER", "ISR", "REPLICAS",
+                                   "EPOCH", "START",  "HW",  "SIZE"};
+    if (is_tiered) heads.emplace_back("IN BUCKET");
+    Table table(std::move(heads));
+    for (const Json& p : partitions) {
+        std::vector<std::string> row{
+            p["partition"].dump(),        p["leader"].dump(),      joined(p["isr"]),
+            joined(p["replicas"]),        p["epoch"].dump(),       or_dash(p["start"]),
+            or_dash(p["high_watermark"]), size_or_dash(p["bytes"])};
+        if (is_tiered) row.push_back(size_or_dash(p["bucket_bytes"]));
+        table.add(std::move(row));
+    }
+    table.print();
+    for (const Json& p : partitions)
+        if (p["lost_offsets"] > 0)
+            print_warning("partition " + p["partition"].dump() + " lacks the records of " +
+                          p["lost_offsets"].dump() +
+                          " offsets, which its restored backup had lost; the log of the leader at "
+                          "that time names them");
+}
 
 void print_topic(const Topic& topic, const Json& partitions, const std::vector<Config>& configs) {
     std::printf("%s  id %s  partitions %zu  replication factor %zu%s\n",
@@ -84,13 +119,7 @@ void print_topic(const Topic& topic, const Json& partitions, const std::vector<C
                 topic.partitions.size(),
                 topic.partitions.empty() ? 0 : topic.partitions.front().replica_nodes.size(),
                 topic.is_internal ? "  internal" : "");
-    Table table({"P", "LEADER", "ISR", "REPLICAS", "EPOCH", "START", "HW", "SIZE"});
-    for (const Json& p : partitions)
-        table.add({p["partition"].dump(), p["leader"].dump(), joined(p["isr"]),
-                   joined(p["replicas"]), p["epoch"].dump(), or_dash(p["start"]),
-                   or_dash(p["high_watermark"]),
-                   p["bytes"].is_null() ? "-" : bytes_text(p["bytes"])});
-    table.print();
+    print_partitions(partitions, configs);
     if (configs.empty()) return;
     Table config_table({"CONFIG", "VALUE", "FROM"});
     for (const Config& c : configs) config_table.add({c.name, c.value, c.source});

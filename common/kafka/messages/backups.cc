@@ -10,5 +10,7 @@ MOLDAU_WIRE(DescribeBackupsRequest);
 MOLDAU_WIRE(DescribeBackupsResponse);
 MOLDAU_WIRE(CutBackupRequest);
 MOLDAU_WIRE(CutBackupResponse);
+MOLDAU_WIRE(ClaimBucketRequest);
+MOLDAU_WIRE(ClaimBucketResponse);
 
 }  // namespace kafka

@@ -52,9 +52,11 @@ struct BackupSummary {
     int32_t partitions = 0;
     int64_t bytes = 0;
     int64_t uploaded_bytes = 0;  // the rest is shared with earlier backups
-    /// Partitions whose oldest records were deleted before they were copied.
+    /// Partitions that lack records, or whose transactions may be torn.
     int32_t incomplete_partitions = 0;
-    std::string error = {};  // why its manifest can't be read; then only `id` is known
+    std::string error = {};      // why its manifest can't be read; then only `id` is known
+    std::string first_gap = {};  // the first incomplete partition, and why it is
+    int32_t excluded_topics = 0;
 
     static void fields(auto& m, auto& f) {
         f("id", m.id);
@@ -67,6 +69,8 @@ struct BackupSummary {
         f("uploaded_bytes", m.uploaded_bytes);
         f("incomplete_partitions", m.incomplete_partitions);
         f("error", m.error);
+        f.tag(0, "first_gap", m.first_gap, since(0));
+        f.tag(1, "excluded_topics", m.excluded_topics, since(0));
     }
     bool operator==(const BackupSummary&) const = default;
 };
@@ -89,6 +93,10 @@ struct DescribeBackupsResponse {
     /// The progress of the current run.
     int32_t copied_partitions = 0;
     int32_t partitions = 0;
+    /// A lasting failure of a tiered partition that this broker leads; empty if there is none.
+    std::string tier_error = {};
+    /// The tiered records that a restored cluster still reads from its backup.
+    int64_t source_bytes = 0;
 
     static void fields(auto& m, auto& f) {
         f("error_code", m.error_code);
@@ -102,6 +110,8 @@ struct DescribeBackupsResponse {
         f("run_error", m.run_error);
         f("copied_partitions", m.copied_partitions);
         f("partitions", m.partitions);
+        f.tag(0, "tier_error", m.tier_error, since(0));
+        f.tag(1, "source_bytes", m.source_bytes, since(0));
     }
     bool operator==(const DescribeBackupsResponse&) const = default;
 };
@@ -168,6 +178,7 @@ struct CutBackupResponse {
         int64_t end = 0;            // the high watermark
         int64_t purged = 0;         // tombstones and markers below it may have been removed
         bool is_compacted = false;  // or is to be, or once was
+        int64_t bytes = 0;          // on the leader's disk; 0: unknown
 
         static void fields(auto& m, auto& f) {
             f("error_code", m.error_code);
@@ -176,6 +187,7 @@ struct CutBackupResponse {
             f("end", m.end);
             f("purged", m.purged);
             f("is_compacted", m.is_compacted);
+            f.tag(0, "bytes", m.bytes, since(0));
         }
         bool operator==(const Ends&) const = default;
     };
@@ -194,6 +206,29 @@ struct CutBackupResponse {
         f("ends", m.ends);
     }
     bool operator==(const CutBackupResponse&) const = default;
+};
+
+/// Makes the receiving broker's bucket and first key the cluster's.
+struct ClaimBucketRequest {
+    static constexpr Api api = api_of(ApiKey::claim_bucket);
+
+    int32_t broker_id = 0;  // no other broker accepts the request
+
+    static void fields(auto& m, auto& f) { f("broker_id", m.broker_id); }
+    bool operator==(const ClaimBucketRequest&) const = default;
+};
+
+struct ClaimBucketResponse {
+    static constexpr Api api = api_of(ApiKey::claim_bucket);
+
+    ErrorCode error_code = ErrorCode::none;
+    std::optional<std::string> error_message = {};
+
+    static void fields(auto& m, auto& f) {
+        f("error_code", m.error_code);
+        f("error_message", m.error_message);
+    }
+    bool operator==(const ClaimBucketResponse&) const = default;
 };
 
 }  // namespace kafka

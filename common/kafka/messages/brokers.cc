@@ -29,5 +29,7 @@ MOLDAU_WIRE(ReportNodeRequest);
 MOLDAU_WIRE(ReportNodeResponse);
 MOLDAU_WIRE(CommitTierRequest);
 MOLDAU_WIRE(CommitTierResponse);
+MOLDAU_WIRE(ReportBucketRequest);
+MOLDAU_WIRE(ReportBucketResponse);
 
 }  // namespace kafka

@@ -9,6 +9,9 @@
 
 namespace kafka {
 
+inline constexpr uint32_t tier_bytes_tag = 10'001;
+inline constexpr uint32_t lost_offsets_tag = 10'002;
+
 /// Shows the broker's log directories and what they hold. No topics (null): all.
 struct DescribeLogDirsRequest {
     static constexpr Api api = api_of(ApiKey::describe_log_dirs);
@@ -31,12 +34,17 @@ struct DescribeLogDirsResponse {
         int64_t partition_size = 0;  // bytes
         int64_t offset_lag = 0;      // behind the high watermark
         bool is_future_key = false;  // a copy that moves to this directory
+        /// Only from the leader of a tiered partition: its bytes in the bucket, or -1 if unknown.
+        int64_t tier_bytes = 0;
+        int64_t lost_offsets = 0;  // in the bucket, whose records a restore has given up
 
         static void fields(auto& m, auto& f) {
             f("partition_index", m.partition_index);
             f("partition_size", m.partition_size);
             f("offset_lag", m.offset_lag);
             f("is_future_key", m.is_future_key);
+            f.tag(tier_bytes_tag, "tier_bytes", m.tier_bytes, since(2));
+            f.tag(lost_offsets_tag, "lost_offsets", m.lost_offsets, since(2));
         }
         bool operator==(const DescribeLogDirsPartition&) const = default;
     };

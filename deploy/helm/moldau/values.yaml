@@ -145,6 +145,11 @@ bucket:
 restore:
   from: ""  # the old cluster's bucket.url
   backup: 0  # its id
+  acceptGaps: false  # goes on without the records of missing or damaged objects
+  # Options of that bucket which differ from the new one's, such as bucket.region: eu-west-1.
+  options: {}
+  # With the entry "credentials", if that bucket needs others. Keep it until the tiers are copied.
+  secret: ""
 
 # HOST:PORT. All clients are told this one address, and any broker takes what is another's.
 singleEndpoint: ""

@@ -45,8 +45,23 @@ const Contents* ModelCluster::contents_at(Topic topic, base::TimestampMs time) c
 
 void ModelCluster::advance() {
     now_ += 1 + world_.below(3);
+    for (const auto& [topic, until] : std::map(offline_until_)) {
+        if (now_ < until) continue;
+        offline_until_.erase(topic);
+        elect(topic);
+    }
     for (int64_t steps = world_.below(3); steps > 0; --steps) step();
     if (has_faults && world_.below(150) == 0) inject_fault();
+}
+
+void ModelCluster::report(base::BrokerId broker, const metadata::BucketView& view) {
+    bucket_ = metadata::after_report(**newest_image(), broker, view);
+    image_ = nullptr;
+}
+
+void ModelCluster::take_offline(Topic topic, base::InstantMs until) {
+    offline_until_[topic] = until;
+    elect(topic);
 }
 
 void ModelCluster::step() {
@@ -61,7 +76,7 @@ void ModelCluster::step() {
             {world_.chance(30) ? Kind::tombstone : Kind::value, world_.below(6), value});
     if (choice == 90) return logs_[events].trim(logs_[events].end - world_.below(8));
     ModelLog& log = logs_[world_.chance(70) ? table : offsets];
-    if (!is_paused(log.leader)) log.compact(world_.chance(50));
+    if (log.leader != metadata::kNoBroker && !is_paused(log.leader)) log.compact(world_.chance(50));
 }
 
 void ModelCluster::step_events(int64_t value) {
@@ -89,7 +104,10 @@ void ModelCluster::step_transaction(int64_t producer) {
 }
 
 void ModelCluster::inject_fault() {
-    const int64_t choice = world_.below(4);
+    const int64_t choice = world_.below(5);
+    if (choice == 4)
+        return take_offline(static_cast<Topic>(world_.below(topic_count)),
+                            now_ + world_.below(8000));
     if (choice == 0) return elect(static_cast<Topic>(world_.below(topic_count)));
     if (choice == 1) {
         now_ += world_.chance(50) ? 5000 : 200'000;  // the writer's process was frozen
@@ -107,7 +125,8 @@ void ModelCluster::inject_fault() {
 
 void ModelCluster::elect(Topic topic) {
     ++logs_.at(topic).epoch;
-    logs_.at(topic).leader = {static_cast<int32_t>(world_.below(2))};
+    logs_.at(topic).leader = {
+        offline_until_.contains(topic) ? -1 : static_cast<int32_t>(world_.below(2))};
     if (topic == transactions) hold_ = {};
     image_ = nullptr;
 }
@@ -123,7 +142,12 @@ base::Result<metadata::ImagePtr> ModelCluster::newest_image() {
     if (image_) return image_;
     std::vector records{
         metadata::cluster_record("cluster"),
-        metadata::feature_record(metadata::kMetadataVersion, metadata::kLevelWithTiers)};
+        metadata::feature_record(metadata::kMetadataVersion, metadata::kLevelWithBucket),
+        metadata::broker_record({.id = {2}, .epoch = 1})};
+    if (planted_ == Planted::bucket_is_not_in_the_metadata)
+        records.push_back(
+            metadata::feature_record(metadata::kMetadataVersion, metadata::kLevelWithTiers));
+    else records.push_back(metadata::bucket_record(bucket_));
     for (const int32_t id : {0, 1})
         records.push_back(metadata::broker_record({.id = {id}, .epoch = 1, .fenced = false}));
     for (size_t i = 0; i < topic_count; ++i) {
@@ -178,8 +202,10 @@ kafka::CutBackupResponse::Ends ModelCluster::ends_of(base::BrokerId broker, Topi
 kafka::CutBackupResponse ModelCluster::change_hold(base::BrokerId broker,
                                                    const kafka::CutBackupRequest& request) {
     if (logs_[transactions].leader != broker) return {};
-    if (request.action == Action::hold_commits && !is_held())
+    if (request.action == Action::hold_commits && !is_held()) {
         hold_ = {request.id, now_ + request.duration_ms};
+        ++commit_holds;
+    }
     if (!is_held() || hold_.id != request.id) return {};
     const auto is_committing = [](const Transaction& t) { return t.commits && t.step >= kDecided; };
     if (request.action == Action::release_commits) hold_ = {};

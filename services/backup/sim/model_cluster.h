@@ -5,6 +5,7 @@
 #include <string>
 
 #include "common/base/sim/world.h"
+#include "common/metadata/bucket.h"
 #include "services/backup/cluster.h"
 #include "services/backup/sim/model_log.h"
 
@@ -21,10 +22,11 @@ enum class Planted : uint8_t {
     an_unclean_election_keeps_its_epoch,
     local_start_is_hidden,
     store_ignores_if_absent,
+    bucket_is_not_in_the_metadata,
 };
 
 /// Two brokers whose clients transfer amounts in transactions, consume, and update a compacted
-/// topic. Things happen before each call, which may also fail.
+/// topic. Things happen before each call, which may also fail. A third broker has no replicas.
 class ModelCluster final : public Cluster {
   public:
     /// Each topic has one partition, and this index plus one as its id.
@@ -44,12 +46,17 @@ class ModelCluster final : public Cluster {
 
     /// Lets some time pass.
     void advance();
+    /// As the controller takes a broker's report.
+    void report(base::BrokerId, const metadata::BucketView&);
+    /// It has no leader until then.
+    void take_offline(Topic, base::InstantMs until);
     static Topic topic_named(const std::string&);
     /// The partition's records when its end was first read after that time; null if it never was.
     const Contents* contents_at(Topic, base::TimestampMs) const;
 
     bool has_faults = true;
     int out_of_range_fetches = 0;
+    int commit_holds = 0;
 
   private:
     struct Transaction {
@@ -82,6 +89,8 @@ class ModelCluster final : public Cluster {
     std::array<ModelLog, topic_count> logs_;
     std::array<Transaction, 3> transactions_;
     Lease hold_;
+    metadata::Bucket bucket_;
+    std::map<Topic, base::InstantMs> offline_until_;
     std::array<std::map<base::Uuid, base::InstantMs>, 2> pauses_;  // by broker
     metadata::ImagePtr image_;                                     // null: it has changed
     std::array<std::map<base::InstantMs, Contents>, topic_count> snapshots_;

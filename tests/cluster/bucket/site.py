@@ -29,7 +29,11 @@ class Site(Moldau):
 
     def offline(self, *arguments, node=0, code=OK):
         """Runs a command on the first cluster's backups, with a node's options."""
-        result = moldau(*arguments, "--from", self.store.bucket_url, "--config", self.properties(node))
+        return self.run(*arguments, "--from", self.store.bucket_url, "--config", self.properties(node), code=code)
+
+    @staticmethod
+    def run(*arguments, code=OK):
+        result = moldau(*arguments)
         assert result.code == code, result
         return result
 

@@ -6,6 +6,7 @@ import os
 import pathlib
 import shutil
 import subprocess
+import urllib.parse
 from xml.etree import ElementTree
 
 from tests.harness.children import spawn
@@ -32,9 +33,15 @@ class Folder:
         path.mkdir()
         return str(path)
 
-    def keys(self):
+    def in_another_region(self, path):
+        return Folder(path)
+
+    def damage(self, key):
+        (self.path / key).write_bytes(b"x")
+
+    def keys(self, prefix="topics/"):
         return [str(pathlib.Path(folder, name).relative_to(self.path))
-                for folder, _, names in os.walk(self.path / "topics") for name in names]
+                for folder, _, names in os.walk(self.path / prefix) for name in names]
 
     @contextlib.contextmanager
     def down(self):
@@ -67,13 +74,13 @@ def install_s3proxy():
 
 
 class S3Server:
-    def __init__(self, path):
-        self.path = path
+    def __init__(self, path, password=PASSWORD):
+        self.path, self.password = path, password
         path.mkdir()
         self.port = free_port(4, start=21000)
         self.url = f"http://127.0.0.1:{self.port}"
         keys = path.with_name("credentials")
-        keys.write_text(f"aws_access_key_id={USER}\naws_secret_access_key={PASSWORD}\n")
+        keys.write_text(f"aws_access_key_id={USER}\naws_secret_access_key={password}\n")
         self.bucket_url = "s3://tests/a prefix"
         self.settings = [f"bucket.url={self.bucket_url}", f"bucket.endpoint={self.url}",
                          f"bucket.credentials.file={keys}"]
@@ -86,8 +93,8 @@ class S3Server:
         raise NotImplementedError
 
     def start(self):
-        environment = {**os.environ, "MINIO_ROOT_USER": USER, "MINIO_ROOT_PASSWORD": PASSWORD, "MINIO_UPDATE": "off",
-                       "AWS_ACCESS_KEY_ID": USER, "AWS_SECRET_ACCESS_KEY": PASSWORD}
+        environment = {**os.environ, "MINIO_ROOT_USER": USER, "MINIO_ROOT_PASSWORD": self.password,
+                       "MINIO_UPDATE": "off", "AWS_ACCESS_KEY_ID": USER, "AWS_SECRET_ACCESS_KEY": self.password}
         with self.path.with_name("server.log").open("ab") as log:
             self.process = spawn(self.command(), env=environment, stdout=log, stderr=log)
         wait_until(lambda: self.request("PUT", "/tests")[0] in ("200", "409"), "the server has the bucket")
@@ -101,15 +108,22 @@ class S3Server:
         if method == "PUT":
             options += ["-d", body, "-H", "Content-Type: text/plain"]
         done = subprocess.run(["curl", "-s", "-m", "10", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user",
-                               f"{USER}:{PASSWORD}", "-w", "%{http_code}", "-X", method, *options, self.url + target],
+                               f"{USER}:{self.password}", "-w", "%{http_code}", "-X", method, *options,
+                               self.url + target],
                               capture_output=True, text=True, check=False)
         return done.stdout[-3:], done.stdout[:-3]
 
-    def keys(self):
+    def in_another_region(self, path):
+        return type(self)(path, "another secret")
+
+    def damage(self, key):
+        assert self.request("PUT", urllib.parse.quote(f"/tests/a prefix/{key}"), "x")[0] == "200"
+
+    def keys(self, prefix="topics/"):
         status, body = self.request("GET", "/tests?list-type=2")
         assert status == "200", body
         keys = [key.text.removeprefix("a prefix/") for key in ElementTree.fromstring(body).iterfind(".//{*}Key")]
-        return [key for key in keys if key.startswith("topics/") and not key.endswith("/")]
+        return [key for key in keys if key.startswith(prefix) and not key.endswith("/")]
 
     @contextlib.contextmanager
     def down(self):
@@ -126,7 +140,7 @@ class S3Proxy(S3Server):
     def command(self):
         properties = self.path.with_name("s3proxy.properties")
         properties.write_text(f"s3proxy.endpoint={self.url}\ns3proxy.authorization=aws-v4\ns3proxy.identity={USER}\n"
-                              f"s3proxy.credential={PASSWORD}\njclouds.provider=filesystem-nio2\n"
+                              f"s3proxy.credential={self.password}\njclouds.provider=filesystem-nio2\n"
                               f"jclouds.identity=none\njclouds.credential=none\n"
                               f"jclouds.filesystem.basedir={self.path}\n")
         return ["java", *java.JVM, "-jar", install_s3proxy(), "--properties", properties]

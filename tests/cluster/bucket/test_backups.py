@@ -101,7 +101,7 @@ def test_damage_is_found_and_never_restored(single, store):
     chunk, = chunks(store)
     chunk.write_bytes(chunk.read_bytes()[:-100] + bytes(100))
     assert "events-0, offsets 0 to 99" in single.offline("backup", "verify", code=UNMET).out
-    single.back_up("--full")
+    single.back_up()  # checks its objects, and copies the damaged one again
     single.offline("backup", "verify")
     chunks(store)[1].unlink()
     single.offline("backup", "verify", 2, code=UNMET)

@@ -79,13 +79,16 @@ def test_a_second_cluster_leaves_the_bucket_of_a_local_one_alone(cluster, tmp_pa
         tiered.create(second, "events")
         tiered.fill(second, "events")
         wait_until(lambda: "tiering failed, retrying: bucket.url belongs to cluster" in second.log(), "it is refused")
-    assert list(claim.parent.iterdir()) == [claim]
+    assert sorted(claim.parent.iterdir()) == [claim.parent / "disks", claim]
+    assert len(list((claim.parent / "disks").iterdir())) == cluster.brokers
 
 
 @pytest.mark.parametrize(("settings", "cause"), [
     (["remote.log.storage.system.enable=true"], "needs bucket.url"),
     (["bucket.url=s3://b"], "needs credentials"),
     (["bucket.url=http://127.0.0.1:1/b"], "belongs in bucket.endpoint"),
+    (["bucket.url=s3://b", "bucket.sse.kms.key.id=k"], "needs bucket.sse=aws:kms"),
+    (["bucket.url=s3://b", "bucket.credentials=container"], "AWS_CONTAINER_CREDENTIALS_FULL_URI"),
     (["bucket.url=/b", "bucket.key.file=/dev/null"], "openssl rand -base64 32"),
 ])
 def test_a_broker_with_an_incomplete_setup_does_not_start(settings, cause, tmp_path):

@@ -461,6 +461,7 @@ EMPTY = {
     "DescribeDeletedTopics": lambda b: b.string(None),
     "CreateBackup": lambda b: b.i8(0),
     "DescribeBackups": lambda b: b.i8(0),
+    "ClaimBucket": lambda b: b.i32(-1),
     "CutBackup": lambda b: b.raw(bytes(16)).i8(0).i32(0).array([]),
     "AddRaftVoter": lambda b: (b.string(None).i32(1000, 7).raw(bytes(16)).array([]),
                                b.since(1).i8(1)),

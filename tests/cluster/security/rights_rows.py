@@ -235,6 +235,7 @@ def cluster_rows(topic: Topic) -> list[KafkaRow]:
         row("DescribeDeletedTopics", 0, "describe cluster", (None,), ""),
         row("CreateBackup", 0, "alter cluster", (i8(0),), ""),
         row("DescribeBackups", 0, "describe cluster", (i8(0),), ""),
+        row("ClaimBucket", 0, "alter cluster", (-1,), ""),
         row("CutBackup", 0, "cluster_action cluster", (voter[1], i8(0), 0, []), ""),
         row("AddRaftVoter", 0, "alter cluster", (None, 1000, *voter, []), "i"),
         row("RemoveRaftVoter", 0, "alter cluster", (None, *voter), "i"),

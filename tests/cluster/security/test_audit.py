@@ -301,5 +301,5 @@ def test_it_begins_with_the_upgrade_and_counts_once_behind_one_address(three: Cl
     three("group", "delete", *groups)
     assert sorted(fields(recorded(three, 3, "--operation", "DeleteGroups"), "resource", "outcome")) == [
         (group, "succeeded") for group in groups]
-    assert recorded(three, 1, "--resource", "feature:metadata.version")[0]["details"] == {"level": "13"}
+    assert recorded(three, 1, "--resource", "feature:metadata.version")[0]["details"] == {"level": "14"}
     assert three("audit", "-o", "json", "--operation", "CreateTopics").out == ""

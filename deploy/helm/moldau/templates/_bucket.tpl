@@ -46,7 +46,7 @@ RESTORE_BROKERS: {{ until (int .Values.replicas) | join "," | quote }}
 {{- fail "restore.backup needs restore.from: the old cluster's bucket.url" }}
 {{- else if and .from (not (and $options.KAFKA_BUCKET_URL $hasKey)) }}
 {{- fail "restore.from needs a new bucket.url, and the old cluster's key in bucket.keySecret" }}
-{{- else if and .from (eq (trimAll "/" .from) (trimAll "/" $options.KAFKA_BUCKET_URL)) }}
+{{- else if and .from (not (hasKey (.options | default dict) "bucket.endpoint")) (eq (trimAll "/" .from) (trimAll "/" $options.KAFKA_BUCKET_URL)) }}
 {{- fail "restore.from equals bucket.url: give the restored cluster another prefix" }}
 {{- else if and .from $options.KAFKA_CLUSTER_ID }}
 {{- fail "a restored cluster has a new id: remove cluster.id from config" }}
@@ -71,6 +71,10 @@ RESTORE_BROKERS: {{ until (int .Values.replicas) | join "," | quote }}
 - name: bucket-key
   secret: {secretName: {{ quote . }}, defaultMode: 0440}
 {{- end }}
+{{- with (.Values.restore).secret }}
+- name: restore
+  secret: {secretName: {{ quote . }}, defaultMode: 0440}
+{{- end }}
 {{- end }}
 {{- end }}
 
@@ -79,6 +83,9 @@ RESTORE_BROKERS: {{ until (int .Values.replicas) | join "," | quote }}
 - {name: bucket, mountPath: /etc/moldau/bucket, readOnly: true}
 {{- if .Values.bucket.keySecret }}
 - {name: bucket-key, mountPath: /etc/moldau/bucket-key, readOnly: true}
+{{- end }}
+{{- if (.Values.restore).secret }}
+- {name: restore, mountPath: /etc/moldau/restore, readOnly: true}
 {{- end }}
 {{- end }}
 {{- end }}

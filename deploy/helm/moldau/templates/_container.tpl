@@ -57,6 +57,16 @@ args:
   - --brokers=$(RESTORE_BROKERS)
   - --if-blank
   - --yes
+  {{- if .Values.restore.acceptGaps }}
+  - --accept-gaps
+  {{- end }}
+  {{- if .Values.restore.secret }}
+  - --from-set=bucket.credentials=file
+  - --from-set=bucket.credentials.file=/etc/moldau/restore/credentials
+  {{- end }}
+  {{- range $name, $value := .Values.restore.options }}
+  - {{ printf "--from-set=%s=%s" $name $value | quote }}
+  {{- end }}
 env:
   {{- range list "RESTORE_FROM" "RESTORE_BACKUP" "RESTORE_BROKERS" }}
   - name: {{ . }}

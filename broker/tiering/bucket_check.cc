@@ -1,0 +1,141 @@
+#include "broker/tiering/bucket_check.h"
+
+#include <sys/stat.h>
+
+#include <utility>
+
+#include "common/io/host.h"
+#include "common/metadata/bucket.h"
+#include "common/metadata/features.h"
+#include "common/metadata/tier.h"
+#include "spdlog/fmt/fmt.h"
+#include "storage/tiering/names.h"
+
+namespace broker {
+
+namespace {
+
+constexpr std::chrono::milliseconds kReportBucketTimeout{5000};
+constexpr base::InstantMs kWaitForBrokersMs = 10'000;
+
+/// Empty if no partition has records in the bucket.
+std::string key_of_any_manifest(const metadata::Image& image) {
+    for (const auto& [name, topic] : image.topics())
+        for (const auto& p : topic->partitions)
+            if (const base::Tier& tier = metadata::tier_of(*topic, p->index);
+                !tier.manifest.empty())
+                return tiering::partition_folder({topic->id, p->index}) + tier.manifest;
+    return "";
+}
+
+}  // namespace
+
+BucketCheck::Disk BucketCheck::disk_at(const std::string& directory, const base::Uuid& id) {
+    struct stat status {};
+    ::stat(directory.c_str(), &status);
+    return {id.to_string(), fmt::format("{}/{}/{}", io::boot_id(), status.st_dev, status.st_ino)};
+}
+
+BucketCheck::BucketCheck(BucketSetup& setup, const Settings& settings, const Local& first,
+                         ControllerLink& controller, base::Function<uint64_t()> random)
+    : setup_(setup),
+      self_(settings.id),
+      has_other_voters_(settings.cluster.controller && settings.cluster.voters.size() > 1),
+      first_(first),
+      controller_(controller),
+      random_(std::move(random)) {}
+
+void BucketCheck::start(const std::string& cluster_id, const std::optional<Disk>& disk) {
+    cluster_id_ = cluster_id;
+    started_at_ = first_.shard.now();
+    if (disk) disk_.emplace(*setup_.store, disk->id, disk->place);
+}
+
+int64_t BucketCheck::random_id() { return static_cast<int64_t>(random_() >> 1U) | 1; }
+
+void BucketCheck::read_id(std::optional<int64_t> new_id, io::Shard& shard, OnId done) {
+    tiering::claim_bucket(*setup_.store, cluster_id_, new_id,
+                          [&shard, done = std::move(done)](base::Result<int64_t> id) mutable {
+                              shard.post([done = std::move(done), id = std::move(id)]() mutable {
+                                  done(std::move(id));
+                              });
+                          });
+}
+
+void BucketCheck::run(OnId done) {
+    // A folder that has had the claim and lacks it now is not mounted.
+    const bool is_first_use = !has_seen_claim_ && metadata::known_bucket_id(*first_.image) == 0;
+    read_id(is_first_use ? std::optional(random_id()) : std::nullopt, first_.shard,
+            [this, done = std::move(done)](base::Result<int64_t> id) mutable {
+                has_seen_claim_ = has_seen_claim_ || id.ok();
+                const int64_t known = metadata::known_bucket_id(*first_.image);
+                if (id.ok() && disk_ && (known == 0 || known == *id))
+                    check_disk(*id, std::move(done));
+                else done(judge(std::move(id)));
+            });
+}
+
+void BucketCheck::check_disk(int64_t id, OnId done) {
+    auto on_shard = [this, id, done = std::move(done)](const base::Status& status) mutable {
+        if (!absl::IsUnavailable(status) || !disk_status_.ok()) disk_status_ = status;
+        done(judge(status.ok() ? base::Result<int64_t>(id) : status));
+    };
+    disk_->check(first_.shard.now(), [this, on_shard = std::move(on_shard)](
+                                         const base::Status& status) mutable {
+        first_.shard.post([status, on_shard = std::move(on_shard)]() mutable { on_shard(status); });
+    });
+}
+
+/// The first broker of a new cluster would be its own majority.
+bool BucketCheck::awaits_other_brokers() const {
+    return has_other_voters_ && first_.image->brokers().size() == 1 &&
+           first_.shard.now() - started_at_ < kWaitForBrokersMs;
+}
+
+base::Result<int64_t> BucketCheck::judge(base::Result<int64_t> id) {
+    const metadata::Image& image = *first_.image;
+    const metadata::BucketView view{id.value_or(0), setup_.keys.ids()};
+    const bool takes_part = setup_.is_configured || image.bucket().views.contains(self_);
+    if (takes_part && metadata::bucket_served(image) && !awaits_other_brokers() &&
+        metadata::after_report(image, self_, view) != image.bucket())
+        controller_.ask(kafka::ReportBucketRequest{self_.value, view.bucket_id, view.key_ids},
+                        kReportBucketTimeout, first_.shard, [](const auto&) {});
+    if (id.ok()) RETURN_IF_ERROR(metadata::check_bucket_view(image, view));
+    return id;
+}
+
+void BucketCheck::claim(base::Function<void(base::Status)> done) {
+    if (absl::IsFailedPrecondition(disk_status_)) return done(disk_status_);
+    const int64_t known = metadata::known_bucket_id(*first_.image);
+    auto write_marker = [this, id = known != 0 ? known : random_id(),
+                         done = std::move(done)](const base::Status& has_tiers) mutable {
+        if (!has_tiers.ok())
+            return done(base::precondition("this broker's bucket.url lacks the tiered records: " +
+                                           base::message(has_tiers)));
+        read_id(id, first_.shard, [this, done = std::move(done)](const auto& stored) mutable {
+            if (stored.ok()) send_claim(*stored, std::move(done));
+            else done(stored.status());
+        });
+    };
+    const std::string witness = key_of_any_manifest(*first_.image);
+    if (witness.empty()) return write_marker(base::ok());
+    setup_.store->get(witness, std::nullopt,
+                      [write_marker = std::move(write_marker)](const auto& manifest) mutable {
+                          write_marker(manifest.status());
+                      });
+}
+
+void BucketCheck::send_claim(int64_t id, base::Function<void(base::Status)> done) {
+    if (!metadata::bucket_served(*first_.image)) return done(base::ok());
+    controller_.ask(kafka::ReportBucketRequest{self_.value, id, setup_.keys.ids(), true},
+                    kReportBucketTimeout, first_.shard,
+                    [done = std::move(done)](const auto& outcome) mutable {
+                        if (!outcome) return done(base::unavailable(outcome.error().message));
+                        const auto& response = outcome->response;
+                        done(response.error_code == kafka::ErrorCode::none
+                                 ? base::ok()
+                                 : base::precondition(response.error_message.value_or("")));
+                    });
+}
+
+}  // namespace broker
