@@ -237,7 +237,7 @@ def measure_restore(options: argparse.Namespace) -> Pairs:
             bench.run("restore", "node", "--from", "s3://bench/first", "--config", nodes.properties(0))
             nodes.start()
             healthy(nodes)
-            bench.call("consume", TOPIC, "-n", 1)
+            bench.call("consume", TOPIC, "-n", 1, "-o", "json")
             return time.monotonic() - begin, nodes.memory_mb()[0]
 
     large, small = seconds_and_memory(options.size), seconds_and_memory(options.size // 10)
