@@ -38,7 +38,7 @@ OpenBucket::~OpenBucket() {
 }
 
 base::Status OpenBucket::retry(int failures, const base::Status& last) {
-    if (!is_patient_) return backup::brief_retry(sleep_in_command)(failures, last);
+    if (!waits_out_outages_) return backup::brief_retry(sleep_in_command)(failures, last);
     if (failures > kMaxOutageRetries) return last;
     const base::InstantMs now = io::monotonic_clock();
     if (base::InstantMs before = warned_at_; failures > 2 && now - before >= kWarnOfOutageEveryMs &&

@@ -23,14 +23,14 @@ class OpenBucket {
     backup::Objects& objects() { return objects_; }
     /// From now on, calls wait for a quarter of an hour while the store is unavailable. Call it
     /// once the store has responded, so that a wrong option still fails quickly.
-    void wait_out_outages() { is_patient_ = true; }
+    void wait_out_outages() { waits_out_outages_ = true; }
 
   private:
     base::Status retry(int failures, const base::Status& last);
 
     BucketSetup setup_;
     const config::Configs options_;
-    std::atomic<bool> is_patient_ = false;
+    std::atomic<bool> waits_out_outages_ = false;
     std::atomic<base::InstantMs> warned_at_ = 0;
     backup::Objects objects_;
 };

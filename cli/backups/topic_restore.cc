@@ -56,7 +56,7 @@ base::Result<TopicRestore::Result> send_restored_records(const TopicRestore& res
     RdConfig config(common);
     config.set("enable.idempotence", "true").set("compression.type", "lz4");
     RecordSender sender(restore.topic.name);
-    RETURN_IF_ERROR(sender.open_patient(std::move(config), common.timeout()));
+    RETURN_IF_ERROR(sender.open_with_stall_timeout(std::move(config), common.timeout()));
     TopicRestore::Result result;
     std::mutex gaps_mutex;
     for (int p = 0; p < restore.index.partitions_size(); ++p) {

@@ -48,7 +48,8 @@ base::Status RecordSender::open(RdConfig config) {
     return base::ok();
 }
 
-base::Status RecordSender::open_patient(RdConfig config, std::chrono::milliseconds max_stall) {
+base::Status RecordSender::open_with_stall_timeout(RdConfig config,
+                                                   std::chrono::milliseconds max_stall) {
     max_stall_ = max_stall;
     config.set("message.timeout.ms", "0");
     rd_kafka_conf_set_throttle_cb(config.raw(), note_throttle);

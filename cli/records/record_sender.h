@@ -35,7 +35,7 @@ class RecordSender {
     base::Status open(RdConfig config);
     /// Records wait in the queue for any time, as under a quota. It gives up only if none has an
     /// outcome for `max_stall`.
-    base::Status open_patient(RdConfig config, std::chrono::milliseconds max_stall);
+    base::Status open_with_stall_timeout(RdConfig config, std::chrono::milliseconds max_stall);
     /// An error once it has given up.
     const base::Status& stall() const { return stall_; }
     /// Blocks while the queue is full.

@@ -23,7 +23,7 @@ bool can_decrypt(const BucketView& view, const std::string& key_id) {
 }
 
 template <class Predicate>
-bool holds_for_most_brokers(const Image& image, const Bucket& bucket, Predicate holds) {
+bool holds_for_majority(const Image& image, const Bucket& bucket, Predicate holds) {
     const auto count =
         std::ranges::count_if(bucket.views, [&](const auto& entry) { return holds(entry.second); });
     return 2 * static_cast<size_t>(count) > image.brokers().size();
@@ -40,11 +40,11 @@ Bucket with_view(const Image& image, base::BrokerId broker, const BucketView& vi
 bool is_next_key(const Image& image, const Bucket& bucket, const BucketView& view) {
     const std::string& key = encrypting_key(view);
     if (bucket.key_ids.empty())
-        return holds_for_most_brokers(
+        return holds_for_majority(
             image, bucket, [&](const BucketView& other) { return encrypting_key(other) == key; });
     return !base::contains(bucket.key_ids, key) && can_decrypt(view, bucket.key_ids.back()) &&
-           holds_for_most_brokers(image, bucket,
-                                  [&](const BucketView& other) { return can_decrypt(other, key); });
+           holds_for_majority(image, bucket,
+                              [&](const BucketView& other) { return can_decrypt(other, key); });
 }
 
 }  // namespace
@@ -89,8 +89,7 @@ Bucket after_report(const Image& image, base::BrokerId broker, const BucketView&
     const auto has_same_bucket = [&](const BucketView& other) {
         return other.bucket_id == view.bucket_id;
     };
-    if (next.id == 0 && holds_for_most_brokers(image, next, has_same_bucket))
-        next.id = view.bucket_id;
+    if (next.id == 0 && holds_for_majority(image, next, has_same_bucket)) next.id = view.bucket_id;
     if (next.id != 0 && next.id == view.bucket_id && is_next_key(image, next, view))
         next.key_ids.push_back(encrypting_key(view));
     return next;

@@ -88,8 +88,8 @@ void DiskClaim::check(base::InstantMs now, base::Function<void(base::Status)> do
         if (stored.ok()) return decide(*stored, now, std::move(done));
         if (absl::IsNotFound(stored.status()))
             return write(place_, "", Store::Put::if_absent, std::move(done));
-        // The owner may not have seen the question either.
-        if (asked_at_) asked_at_ = now;
+        // The owner may not have seen the challenge either.
+        if (challenged_at_) challenged_at_ = now;
         done(stored.status());
     });
 }
@@ -99,19 +99,19 @@ void DiskClaim::decide(base::View stored, base::InstantMs now,
     auto values = properties_in(stored);
     const std::string owner = values["owner"], challenger = values["challenger"];
     if (owner == place_) {
-        asked_at_.reset();
+        challenged_at_.reset();
         if (challenger.empty()) return done(base::ok());
         return write(place_, "", Store::Put::always, std::move(done));  // the objection
     }
-    if (!asked_at_)
+    if (!challenged_at_)
         return write(owner, place_, Store::Put::always,
                      [this, now, done = std::move(done)](const base::Status& status) mutable {
-                         if (status.ok()) asked_at_ = now;
+                         if (status.ok()) challenged_at_ = now;
                          done(status.ok() ? awaits_objection() : status);
                      });
     is_copy_ = challenger != place_;
     if (is_copy_) return done(is_copy_of_a_disk());
-    if (now - *asked_at_ < wait_ms) return done(awaits_objection());
+    if (now - *challenged_at_ < wait_ms) return done(awaits_objection());
     write(place_, "", Store::Put::always, std::move(done));
 }
 

@@ -42,7 +42,7 @@ class DiskClaim {
     io::object::Store& store_;
     const std::string key_;
     const std::string place_;
-    std::optional<base::InstantMs> asked_at_;
+    std::optional<base::InstantMs> challenged_at_;
     bool is_copy_ = false;
 };
 

@@ -91,8 +91,8 @@ void Reader::widen_window(base::Offset awaited) {
     if (std::ranges::count(recent_ends_, awaited) == 0) {
         window_blocks_ = context_.limits.read_ahead_blocks;
     } else if (std::exchange(last_awaited_, awaited) != awaited) {
-        const size_t most = context_.cache.max_bytes() / context_.limits.block_bytes;
-        window_blocks_ = std::max(window_blocks_, std::min(2 * window_blocks_, most));
+        const size_t max_blocks = context_.cache.max_bytes() / context_.limits.block_bytes;
+        window_blocks_ = std::max(window_blocks_, std::min(2 * window_blocks_, max_blocks));
     }
 }
 

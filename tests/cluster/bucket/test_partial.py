@@ -113,7 +113,7 @@ def test_the_backup_of_a_table_stays_near_its_size(single):
         assert single.back_up()["bytes"] < 340_000
 
 
-def test_the_reader_of_a_deleted_topic_is_told_to_undelete_it(single):
+def test_the_error_for_a_deleted_topic_advises_to_undelete_it(single):
     fill(single, "orders")
     single("topic", "delete", "orders")
     for command in (["topic", "describe"], ["consume", "-e"]):
