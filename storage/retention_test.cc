@@ -31,6 +31,18 @@ TEST(Retention, ByTimeFromTheOldest) {
     EXPECT_EQ(decide_retention(four(), 0, 40, config, now).remove, 2u) << "not yet older";
 }
 
+TEST(Retention, APauseDoesNotCountTowardsTheAgeOfEarlierRecordsOnly) {
+    LogConfig config = keep_all();
+    config.retention_ms = 25'000;
+    config.retention_pause = {90'000, 1'000'000};
+    auto facts = four();
+    facts.push_back({50, 100, 1'000'000});
+    EXPECT_EQ(decide_retention(facts, 0, 50, config, 1'000'000).remove, 1u);
+    EXPECT_EQ(decide_retention(facts, 0, 50, config, 1'010'000).remove, 2u);
+    EXPECT_EQ(decide_retention(facts, 0, 50, config, 1'025'000).remove, 4u);
+    EXPECT_EQ(decide_retention(facts, 0, 50, config, 1'025'001).remove, 5u);
+}
+
 TEST(Retention, StopsAtTheFirstThatStays) {
     auto facts = four();
     facts[1].newest = now;

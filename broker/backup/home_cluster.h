@@ -18,7 +18,7 @@ class HomeCluster final : public backup::Cluster {
     base::Result<kafka::CutBackupResponse> call(base::BrokerId, kafka::CutBackupRequest) override;
     base::Result<backup::Fetched> fetch(const metadata::Topic&, const metadata::Partition&,
                                         base::Offset, backup::Isolation) override;
-    base::Status check_is_no_clone() override { return bucket_figures().disk_status; }
+    base::Status check_is_no_copy() override { return bucket_figures().copy_status; }
     base::Status sleep(std::chrono::milliseconds) override;
     base::InstantMs now() override;
     base::TimestampMs trusted_time() override;

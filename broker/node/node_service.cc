@@ -173,10 +173,8 @@ base::Status Node::Parts::join() {
     monitor->enter(probes::Stage::recovering);
     RETURN_IF_ERROR(forget_clean_stop(*store));
     RETURN_IF_ERROR(keep_orphans(epoch));
-    const std::vector<base::Uuid> dir_ids = directories->log_dir_ids();
     tiers->start(member->cluster_id(), epoch, *follower,
-                 BucketCheck::disk_at(settings.metadata_dir,
-                                      dir_ids.empty() ? base::Uuid() : dir_ids.front()));
+                 BucketCheck::place_of(settings.metadata_dir));
     load_reporter = std::make_shared<LoadReporter>(
         LoadReporter::Dependencies{settings, home(), *shards, *disk, *partitions, *link},
         [this](const metadata::Image& image, Throttled::Inflows inflows) {

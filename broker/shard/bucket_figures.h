@@ -19,7 +19,7 @@ struct BucketFigures {
     // Only on the first shard.
     std::string error = {};         // why the bucket is unusable
     std::string tier_error = {};    // a recent lasting failure of a partition
-    base::Status disk_status = {};  // see tiering::DiskClaim
+    base::Status copy_status = {};  // see BucketCheck::copy_status()
     int64_t backup_interval_ms = 0;
     int64_t last_backup_bytes = 0;
     int64_t incomplete_partitions = 0;  // of the last backup, good or not

@@ -18,6 +18,10 @@ namespace {
 constexpr std::chrono::milliseconds kReportBucketTimeout{5000};
 constexpr base::InstantMs kWaitForBrokersMs = 10'000;
 
+std::string disk_id_of(const metadata::Broker& broker) {
+    return (broker.log_dirs.empty() ? base::Uuid() : broker.log_dirs.front()).to_string();
+}
+
 /// Empty if no partition has records in the bucket.
 std::string key_of_any_manifest(const metadata::Image& image) {
     for (const auto& [name, topic] : image.topics())
@@ -30,10 +34,10 @@ std::string key_of_any_manifest(const metadata::Image& image) {
 
 }  // namespace
 
-BucketCheck::Disk BucketCheck::disk_at(const std::string& directory, const base::Uuid& id) {
+std::string BucketCheck::place_of(const std::string& directory) {
     struct stat status {};
     ::stat(directory.c_str(), &status);
-    return {id.to_string(), fmt::format("{}/{}/{}", io::boot_id(), status.st_dev, status.st_ino)};
+    return fmt::format("{}/{}/{}", io::boot_id(), status.st_dev, status.st_ino);
 }
 
 BucketCheck::BucketCheck(BucketSetup& setup, const Settings& settings, const Local& first,
@@ -45,10 +49,10 @@ BucketCheck::BucketCheck(BucketSetup& setup, const Settings& settings, const Loc
       controller_(controller),
       random_(std::move(random)) {}
 
-void BucketCheck::start(const std::string& cluster_id, const std::optional<Disk>& disk) {
+void BucketCheck::start(const std::string& cluster_id, std::string place) {
     cluster_id_ = cluster_id;
     started_at_ = first_.shard.now();
-    if (disk) disk_.emplace(*setup_.store, disk->id, disk->place);
+    place_ = std::move(place);
 }
 
 int64_t BucketCheck::random_id() { return static_cast<int64_t>(random_() >> 1U) | 1; }
@@ -69,21 +73,69 @@ void BucketCheck::run(OnId done) {
             [this, done = std::move(done)](base::Result<int64_t> id) mutable {
                 has_seen_claim_ = has_seen_claim_ || id.ok();
                 const int64_t known = metadata::known_bucket_id(*first_.image);
-                if (id.ok() && disk_ && (known == 0 || known == *id))
+                if (id.ok() && !place_.empty() && (known == 0 || known == *id))
                     check_disk(*id, std::move(done));
                 else done(judge(std::move(id)));
             });
 }
 
 void BucketCheck::check_disk(int64_t id, OnId done) {
+    const metadata::Broker* self = first_.image->broker(self_);
+    if (self == nullptr) return done(absl::AbortedError("this broker is not registered"));
+    if (!disk_)
+        disk_.emplace(*setup_.store, disk_id_of(*self), place_, self->incarnation.to_string());
     auto on_shard = [this, id, done = std::move(done)](const base::Status& status) mutable {
-        if (!absl::IsUnavailable(status) || !disk_status_.ok()) disk_status_ = status;
-        done(judge(status.ok() ? base::Result<int64_t>(id) : status));
+        if (status.ok()) return look_for_peers(0, id, std::move(done));
+        if (!absl::IsUnavailable(status) || !copy_status_.ok()) copy_status_ = status;
+        done(judge(status));
     };
     disk_->check(first_.shard.now(), [this, on_shard = std::move(on_shard)](
                                          const base::Status& status) mutable {
         first_.shard.post([status, on_shard = std::move(on_shard)]() mutable { on_shard(status); });
     });
+}
+
+std::vector<const metadata::Broker*> BucketCheck::peers() const {
+    const metadata::Image& image = *first_.image;
+    std::vector<const metadata::Broker*> out;
+    for (const auto& [broker, view] : image.bucket().views)
+        if (broker != self_ && view.bucket_id != 0 && image.active(broker))
+            out.push_back(image.broker(broker));
+    return out;
+}
+
+void BucketCheck::look_for_peers(size_t next, int64_t id, OnId done) {
+    const auto all = peers();
+    while (next < all.size() && seen_[all[next]->id] == all[next]->incarnation) ++next;
+    if (next >= all.size()) return done(judge_peers(id));
+    auto on_shard = [this, next, id, peer = all[next]->id, incarnation = all[next]->incarnation,
+                     done = std::move(done)](const base::Result<std::string>& stored) mutable {
+        if (!stored.ok()) return done(judge(stored.status()));
+        if (*stored == incarnation.to_string()) seen_[peer] = incarnation;
+        look_for_peers(next + 1, id, std::move(done));
+    };
+    tiering::DiskClaim::read_incarnation(
+        *setup_.store, disk_id_of(*all[next]),
+        [this, on_shard = std::move(on_shard)](const auto& stored) mutable {
+            first_.shard.post(
+                [stored, on_shard = std::move(on_shard)]() mutable { on_shard(stored); });
+        });
+}
+
+/// After a tie both sides keep their reports, or each would take the other's absence for consent.
+base::Result<int64_t> BucketCheck::judge_peers(int64_t id) {
+    int lead = 1;
+    for (const metadata::Broker* peer : peers())
+        lead += seen_[peer->id] == peer->incarnation ? 1 : -1;
+    copy_status_ = lead > 0
+                       ? base::ok()
+                       : absl::AbortedError(
+                             "the other brokers write to another copy of this bucket; all need "
+                             "the same bucket.url");
+    if (lead < 0) return judge(copy_status_);
+    RETURN_IF_ERROR(judge(id).status());
+    RETURN_IF_ERROR(copy_status_);
+    return id;
 }
 
 /// The first broker of a new cluster would be its own majority.
@@ -105,7 +157,11 @@ base::Result<int64_t> BucketCheck::judge(base::Result<int64_t> id) {
 }
 
 void BucketCheck::claim(base::Function<void(base::Status)> done) {
-    if (absl::IsFailedPrecondition(disk_status_)) return done(disk_status_);
+    if (absl::IsFailedPrecondition(copy_status_)) return done(copy_status_);
+    for (const auto& [broker, view] : first_.image->bucket().views)
+        if (!setup_.keys.encrypts() && broker != self_ && !view.key_ids.empty())
+            return done(base::precondition(fmt::format(
+                "this broker has no bucket.key.file, but broker {} has", broker.value)));
     const int64_t known = metadata::known_bucket_id(*first_.image);
     auto write_marker = [this, id = known != 0 ? known : random_id(),
                          done = std::move(done)](const base::Status& has_tiers) mutable {

@@ -1,6 +1,8 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "broker/membership/controller_link.h"
 #include "broker/shard/local.h"
@@ -14,19 +16,14 @@ namespace broker {
 class BucketCheck {
   public:
     using OnId = base::Function<void(base::Result<int64_t>)>;
-    /// See tiering::DiskClaim.
-    struct Disk {
-        std::string id;
-        std::string place;
-    };
-    /// The place of a directory differs from that of its copies.
-    static Disk disk_at(const std::string& directory, const base::Uuid& id);
+    /// The place of a directory differs from that of its copies. See tiering::DiskClaim.
+    static std::string place_of(const std::string& directory);
 
     BucketCheck(BucketSetup& setup, const Settings& settings, const Local& first,
                 ControllerLink& controller, base::Function<uint64_t()> random);
 
-    /// Without a disk, no clone is detected.
-    void start(const std::string& cluster_id, const std::optional<Disk>&);
+    /// Without a place, no copy of a disk or of the bucket is detected.
+    void start(const std::string& cluster_id, std::string place);
     /// `done` gets the bucket's id if the broker may write. kAborted means that it has to wait.
     void run(OnId done);
     /// Makes this broker's bucket and first key the cluster's.
@@ -34,12 +31,17 @@ class BucketCheck {
     /// Reads the bucket's id, and writes `new_id` if there is none. Callable on any shard, where
     /// `done` runs.
     void read_id(std::optional<int64_t> new_id, io::Shard&, OnId done);
-    /// The last verdict of the disk's claim.
-    const base::Status& disk_status() const { return disk_status_; }
+    /// An error if the broker's disk or its bucket is a copy, or may be one.
+    const base::Status& copy_status() const { return copy_status_; }
 
   private:
     int64_t random_id();
     void check_disk(int64_t id, OnId done);
+    /// The active brokers that use their bucket.
+    std::vector<const metadata::Broker*> peers() const;
+    /// Reads the claims of those that are not in `seen_`, one after the other.
+    void look_for_peers(size_t next, int64_t id, OnId done);
+    base::Result<int64_t> judge_peers(int64_t id);
     base::Result<int64_t> judge(base::Result<int64_t> id);
     bool awaits_other_brokers() const;
     void send_claim(int64_t id, base::Function<void(base::Status)> done);
@@ -53,7 +55,9 @@ class BucketCheck {
     std::string cluster_id_;
     base::InstantMs started_at_ = 0;
     std::optional<tiering::DiskClaim> disk_;
-    base::Status disk_status_ = absl::AbortedError("this broker has not checked the bucket yet");
+    std::string place_;
+    std::map<base::BrokerId, base::Uuid> seen_;  // the incarnations that this bucket has shown
+    base::Status copy_status_ = absl::AbortedError("this broker has not checked the bucket yet");
     bool has_seen_claim_ = false;
 };
 

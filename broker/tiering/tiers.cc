@@ -114,7 +114,7 @@ class Tiers::OfShard final : public tiering::Committer {
                           .cached_bytes = cache.used_bytes()};
         if (context.shard.index() != 0) return out;
         out.error = tiers_.error_;
-        out.disk_status = tiers_.check_.disk_status();
+        out.copy_status = tiers_.check_.copy_status();
         if (context.shard.now() - tiers_.tier_failed_at_ < kShowTierErrorMs)
             out.tier_error = tiers_.tier_error_;
         return out;
@@ -144,9 +144,9 @@ Tiers::~Tiers() = default;
 tiering::Context& Tiers::context(size_t shard) { return shards_[shard]->context; }
 
 void Tiers::start(const std::string& cluster_id, int64_t epoch, MetadataFollower& metadata,
-                  const std::optional<BucketCheck::Disk>& disk) {
+                  std::string place) {
     metadata_ = &metadata;
-    check_.start(cluster_id, disk);
+    check_.start(cluster_id, std::move(place));
     first_.shard.post([this, epoch] {
         metadata_->when_at(epoch, first_.shard, [this] {
             if (!stopped_) check_bucket();

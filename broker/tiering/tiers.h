@@ -29,9 +29,8 @@ class Tiers {
 
     tiering::Context& context(size_t shard);
     /// Call before any partition is opened. The checks begin once the metadata has the broker's
-    /// `epoch`.
-    void start(const std::string& cluster_id, int64_t epoch, MetadataFollower&,
-               const std::optional<BucketCheck::Disk>&);
+    /// `epoch`. See BucketCheck::start() for `place`.
+    void start(const std::string& cluster_id, int64_t epoch, MetadataFollower&, std::string place);
     /// Blocks; must not be called on a shard.
     void stop();
 

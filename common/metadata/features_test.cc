@@ -26,7 +26,7 @@ TEST(Features, ABrokerThatNamesNoneSupportsTheFirstLevelOnly) {
 }
 
 TEST(Features, ANewClusterHasTheNewestLevelsThatAllItsNodesSupport) {
-    EXPECT_EQ(founding_levels({}), (Levels{{kMetadataVersion, 13},
+    EXPECT_EQ(founding_levels({}), (Levels{{kMetadataVersion, 14},
                                            {kTransactionVersion, 2},
                                            {kGroupVersion, 1},
                                            {kShareVersion, 2}}));

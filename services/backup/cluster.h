@@ -35,8 +35,8 @@ class Cluster {
     virtual base::Result<Fetched> fetch(const metadata::Topic&, const metadata::Partition&,
                                         base::Offset, Isolation) = 0;
 
-    /// See tiering::DiskClaim.
-    virtual base::Status check_is_no_clone() { return base::ok(); }
+    /// Fails if the broker is a clone, or its bucket a copy of the others'.
+    virtual base::Status check_is_no_copy() { return base::ok(); }
 
     virtual base::Status sleep(std::chrono::milliseconds) = 0;
     virtual base::InstantMs now() = 0;

@@ -100,9 +100,11 @@ TEST_F(ChangingTopics, OtherChangesFailTheCut) {
 
 TEST_F(ChangingTopics, TheCopyOfADeletedTopicIsIncomplete) {
     const auto topic = (*newest_image())->topic("events");
+    std::atomic<bool> has_stalled = false;
     Partition copy;
     const auto run = [&] {
-        return copy_partition({*this, {}, nullptr}, *topic, *topic->partition(0), {.end = 5}, copy);
+        return copy_partition({*this, {}, nullptr, has_stalled}, *topic, *topic->partition(0),
+                              {.end = 5}, copy);
     };
     EXPECT_TRUE(absl::IsAborted(run().status()));
     topics.erase("events");

@@ -13,7 +13,9 @@ namespace backup {
 
 namespace {
 
-constexpr base::InstantMs kMaxFetchWaitMs = 30'000;
+constexpr base::InstantMs kMaxFetchWaitMs = 15'000, kStalledFetchWaitMs = 2000;
+/// The deadline alone could pass while this process is frozen.
+constexpr int kMinEmptyFetches = 3;
 constexpr std::chrono::milliseconds kEmptyFetchDelay{50};
 constexpr uint64_t kMaxTableGrowth = 2, kTableSlackBytes = 64 << 10;
 
@@ -59,14 +61,17 @@ class PartitionCopier {
     base::Result<Fetched> fetch(base::Offset from,
                                 Isolation isolation = Isolation::read_uncommitted) const {
         Cluster& cluster = context_.cluster;
-        for (const auto deadline = cluster.now() + kMaxFetchWaitMs; cluster.now() < deadline;) {
+        const auto deadline =
+            cluster.now() + (context_.has_stalled ? kStalledFetchWaitMs : kMaxFetchWaitMs);
+        for (int tries = 0; tries < kMinEmptyFetches || cluster.now() < deadline; ++tries) {
             auto fetched = cluster.fetch(topic_, row_, from, isolation);
             if (!fetched.ok() || !fetched->batches.empty()) return fetched;
             RETURN_IF_ERROR(cluster.sleep(kEmptyFetchDelay));
         }
-        return absl::AbortedError(fmt::format("broker {} returns no records of {} at offset {}",
-                                              row_.leader.value, partition_name(topic_, row_.index),
-                                              from));
+        context_.has_stalled = true;
+        return absl::DeadlineExceededError(
+            fmt::format("broker {} returns no records of {} at offset {}", row_.leader.value,
+                        partition_name(topic_, row_.index), from));
     }
 
     /// Whether the chunks, followed by the log's later records, are a state that the log has had.

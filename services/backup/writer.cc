@@ -59,6 +59,7 @@ base::Result<Manifest> Writer::create(const Request& request) {
     const base::InstantMs started_at = cluster_.now();
     request_ = request;
     uploaded_bytes_ = 0;
+    has_stalled_ = false;
     progress_.damaged_partitions = incomplete_attempts_ = 0;
     if (request.full) draft_ = {};
     for (failures_ = 0;;) {
@@ -105,7 +106,7 @@ base::Result<metadata::ImagePtr> Writer::check_bucket() {
                         "features upgrade",
                         metadata::kLevelWithTiers));
     ASSIGN_OR_RETURN(const int64_t id, objects_.claim(image->cluster_id(), std::nullopt));
-    RETURN_IF_ERROR(cluster_.check_is_no_clone());
+    RETURN_IF_ERROR(cluster_.check_is_no_copy());
     RETURN_IF_ERROR(metadata::check_bucket_view(*image, {id, objects_.keys().ids()}));
     return image;
 }
@@ -209,6 +210,11 @@ base::Status Writer::copy_all(std::span<Job> jobs, CompactionPause* pause) {
         RETURN_IF_ERROR(copy_one(job, pause, *copy));
         // A copy that was broken off has not set it.
         copy->set_local_start(std::clamp(copy->local_start(), copy->start(), copy->end()));
+        if (!job.gap.empty() && job.gap != deleted_before_copy)
+            job.gap +=
+                copy->chunks().empty()
+                    ? "; none of its records are in this backup, but earlier ones may have some"
+                    : fmt::format("; its records from offset {} on are missing", copy->end());
         ++progress_.copied_partitions;
         return job.draft->finish(
             draft_.id, [this](base::Bytes index) { return upload(std::move(index), "index"); });
@@ -224,19 +230,25 @@ base::Status Writer::copy_one(Job& job, CompactionPause* pause, Partition& copy)
         job.gap = unread_end_reason(*job.row, *job.ends);
         return base::ok();
     }
-    const bool may_need_undo = job.ends->is_compacted || is_tolerant();
-    const Partition before = may_need_undo ? copy : Partition();
+    const Partition before = copy;
     base::Status status = extend(job, pause, copy);
     if (status.ok()) return status;
     // A compacted copy counts only once the pause is confirmed.
-    if (job.ends->is_compacted || copy.end() < before.end()) copy = before;
-    if (!is_tolerant() || !absl::IsAborted(status)) return status;
+    if (job.ends->is_compacted) copy = before;
+    ASSIGN_OR_RETURN(const bool gives_up, should_give_up(job, status));
+    if (!gives_up) return status;
+    if (copy.end() < before.end()) copy = before;
+    job.gap = base::message(status);
+    return base::ok();
+}
+
+base::Result<bool> Writer::should_give_up(const Job& job, const base::Status& failure) {
+    if (absl::IsDeadlineExceeded(failure)) return true;
+    if (!is_tolerant() || !absl::IsAborted(failure)) return false;
     ASSIGN_OR_RETURN(const auto image, cluster_.newest_image());
     const auto* row = image->partition({job.topic->id, job.row->index});
     const bool has_new_leader = row != nullptr && row->leader_epoch != job.row->leader_epoch;
-    if (has_new_leader && failures_ + 1 < kMaxAttempts) return status;
-    job.gap = base::message(status);
-    return base::ok();
+    return !has_new_leader || failures_ + 1 == kMaxAttempts;
 }
 
 base::Status Writer::extend(Job& job, CompactionPause* pause, Partition& copy) {
@@ -245,10 +257,12 @@ base::Status Writer::extend(Job& job, CompactionPause* pause, Partition& copy) {
         ++progress_.damaged_partitions;
         copy.Clear();
     }
-    const CopyContext context{cluster_, options_.limits, [&](base::Bytes batches) {
+    const CopyContext context{cluster_, options_.limits,
+                              [&](base::Bytes batches) {
                                   if (pause != nullptr) pause->extend_if_due();
                                   return upload(std::move(batches), "records");
-                              }};
+                              },
+                              has_stalled_};
     ASSIGN_OR_RETURN(const bool is_complete,
                      copy_partition(context, *job.topic, *job.row, *job.ends, copy));
     if (!is_complete) job.gap = deleted_before_copy;

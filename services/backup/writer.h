@@ -72,6 +72,7 @@ class Writer {
     base::Status name_gaps(const Cut&, std::span<const Job>, Manifest&);
     base::Status copy_all(std::span<Job>, CompactionPause*);
     base::Status copy_one(Job&, CompactionPause*, Partition& copy);
+    base::Result<bool> should_give_up(const Job&, const base::Status& failure);
     base::Status extend(Job&, CompactionPause*, Partition& copy);
     base::Result<bool> is_intact(const Job&, CompactionPause*, const Partition& copy);
     base::Result<Object> upload(base::Bytes, std::string_view kind);
@@ -90,6 +91,7 @@ class Writer {
     Request request_;
     Progress progress_;
     std::atomic<uint64_t> uploaded_bytes_ = 0;
+    std::atomic<bool> has_stalled_ = false;
     int failures_ = 0;
     int incomplete_attempts_ = 0;
 };

@@ -48,7 +48,8 @@ TEST_F(WriterTest, AnOfflinePartitionKeepsItsEarlierRecordsAndIsNamed) {
     cluster.commit_holds = 0;
     const Manifest second = back_up();
     ASSERT_THAT(second.incomplete_partitions(), ElementsAre("credits-0"));
-    EXPECT_EQ(gap_text(second, 0), "credits-0: it has no leader");
+    EXPECT_THAT(gap_text(second, 0),
+                HasSubstr("credits-0: it has no leader; its records from offset"));
     EXPECT_EQ(partition_of(second, "credits").end(), partition_of(first, "credits").end());
     EXPECT_GT(partition_of(second, "debits").end(), partition_of(first, "debits").end());
     EXPECT_EQ(cluster.commit_holds, 1);
@@ -69,7 +70,7 @@ TEST_F(WriterTest, TheLastCompleteBackupOutlivesIncompleteOnes) {
     back_up();
     const Manifest complete = back_up();
     cluster.take_offline(sim::ModelCluster::credits, INT64_MAX);
-    back_up({.full = true});
+    EXPECT_THAT(gap_text(back_up({.full = true}), 0), HasSubstr("none of its records"));
     back_up();
     EXPECT_EQ(writer.apply_retention(0).value_or(0), 2);
     EXPECT_THAT(*list_backups(objects), ElementsAre(2, 4));

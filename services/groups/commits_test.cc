@@ -86,6 +86,23 @@ TEST_F(GroupTest, PositionsOfASubscribedTopicAreKeptAndOthersMayBeDeleted) {
     EXPECT_TRUE(writes.empty());
 }
 
+TEST_F(GroupTest, TheTimeBetweenABackupAndItsRestoreExpiresNoPosition) {
+    const auto ids = stable({{.version = 3}});
+    commit(ids[0], 1);
+    persist();
+    leave(ids[0]);
+    persist();
+    cluster.pause.start_ms = now().wall;
+    time += 3 * config.retention_ms;
+    cluster.pause.end_ms = now().wall;
+    time += config.retention_ms - 1;
+    take(groups.expire(now()));
+    EXPECT_TRUE(writes.empty());
+    time += 1;
+    take(groups.expire(now()));
+    EXPECT_EQ(writes.size(), 1U);
+}
+
 TEST_F(GroupTest, AnEmptyGroupGoesWithItsLastPositionAfterTheRetention) {
     const auto ids = stable({{.version = 3}});
     commit(ids[0], 1);

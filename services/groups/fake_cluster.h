@@ -48,6 +48,9 @@ class FakeCluster final : public Cluster {
     }
     const std::map<std::string, TopicInfo, std::less<>>& topics() const { return topics_; }
 
+    base::RetentionPause pause;
+
+    base::RetentionPause retention_pause() const override { return pause; }
     int64_t version() const override { return version_; }
     uint64_t topic_set_hash() const override { return topic_changes_; }
     std::optional<TopicInfo> topic(std::string_view name) const override {

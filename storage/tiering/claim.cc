@@ -87,7 +87,7 @@ void DiskClaim::check(base::InstantMs now, base::Function<void(base::Status)> do
     store_.get(key_, std::nullopt, [this, now, done = std::move(done)](const auto& stored) mutable {
         if (stored.ok()) return decide(*stored, now, std::move(done));
         if (absl::IsNotFound(stored.status()))
-            return write(place_, "", Store::Put::if_absent, std::move(done));
+            return write(own_text(), Store::Put::if_absent, std::move(done));
         // The owner may not have seen the challenge either.
         if (challenged_at_) challenged_at_ = now;
         done(stored.status());
@@ -100,11 +100,13 @@ void DiskClaim::decide(base::View stored, base::InstantMs now,
     const std::string owner = values["owner"], challenger = values["challenger"];
     if (owner == place_) {
         challenged_at_.reset();
-        if (challenger.empty()) return done(base::ok());
-        return write(place_, "", Store::Put::always, std::move(done));  // the objection
+        if (challenger.empty() && values["incarnation"] == incarnation_) return done(base::ok());
+        return write(own_text(), Store::Put::always, std::move(done));  // also objects
     }
     if (!challenged_at_)
-        return write(owner, place_, Store::Put::always,
+        return write(absl::StrCat("owner=", owner, "\nincarnation=", values["incarnation"],
+                                  "\nchallenger=", place_, "\n"),
+                     Store::Put::always,
                      [this, now, done = std::move(done)](const base::Status& status) mutable {
                          if (status.ok()) challenged_at_ = now;
                          done(status.ok() ? awaits_objection() : status);
@@ -112,12 +114,24 @@ void DiskClaim::decide(base::View stored, base::InstantMs now,
     is_copy_ = challenger != place_;
     if (is_copy_) return done(is_copy_of_a_disk());
     if (now - *challenged_at_ < wait_ms) return done(awaits_objection());
-    write(place_, "", Store::Put::always, std::move(done));
+    write(own_text(), Store::Put::always, std::move(done));
 }
 
-void DiskClaim::write(const std::string& owner, const std::string& challenger, Store::Put how,
+void DiskClaim::read_incarnation(Store& store, const std::string& disk_id,
+                                 base::Function<void(base::Result<std::string>)> done) {
+    store.get(key_of(disk_id), std::nullopt, [done = std::move(done)](const auto& stored) mutable {
+        if (stored.ok()) done(properties_in(*stored)["incarnation"]);
+        else if (absl::IsNotFound(stored.status())) done(std::string());
+        else done(stored.status());
+    });
+}
+
+std::string DiskClaim::own_text() const {
+    return absl::StrCat("owner=", place_, "\nincarnation=", incarnation_, "\n");
+}
+
+void DiskClaim::write(const std::string& text, Store::Put how,
                       base::Function<void(base::Status)> done) {
-    const auto text = absl::StrCat("owner=", owner, "\nchallenger=", challenger, "\n");
     const base::View body = base::as_bytes(text);
     store_.put(key_, {body.begin(), body.end()}, how,
                [done = std::move(done)](const base::Status& status) mutable {

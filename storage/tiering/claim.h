@@ -27,8 +27,17 @@ class DiskClaim {
     static constexpr base::InstantMs wait_ms = 30'000;
 
     /// No two running brokers have the same `place`.
-    DiskClaim(io::object::Store& store, const std::string& disk_id, std::string place)
-        : store_(store), key_("disks/" + disk_id), place_(std::move(place)) {}
+    DiskClaim(io::object::Store& store, const std::string& disk_id, std::string place,
+              std::string incarnation)
+        : store_(store),
+          key_(key_of(disk_id)),
+          place_(std::move(place)),
+          incarnation_(std::move(incarnation)) {}
+
+    /// `done` gets the incarnation of the disk's owner, on any thread; empty if it has none. A copy
+    /// of the bucket lacks those of brokers that have started since.
+    static void read_incarnation(io::object::Store&, const std::string& disk_id,
+                                 base::Function<void(base::Result<std::string>)> done);
 
     /// One call at a time. `done` runs on any thread: with kAborted while it waits for an
     /// objection, and with kFailedPrecondition for good after one.
@@ -36,12 +45,15 @@ class DiskClaim {
 
   private:
     void decide(base::View stored, base::InstantMs now, base::Function<void(base::Status)> done);
-    void write(const std::string& owner, const std::string& challenger, io::object::Store::Put,
+    static std::string key_of(const std::string& disk_id) { return "disks/" + disk_id; }
+    std::string own_text() const;
+    void write(const std::string& text, io::object::Store::Put,
                base::Function<void(base::Status)> done);
 
     io::object::Store& store_;
     const std::string key_;
     const std::string place_;
+    const std::string incarnation_;
     std::optional<base::InstantMs> challenged_at_;
     bool is_copy_ = false;
 };

@@ -54,7 +54,7 @@ base::Status checked(DiskClaim& claim, base::InstantMs now) {
 
 TEST(DiskClaim, ACopyIsRefusedForGoodOnceTheOwnerObjects) {
     io::object::MemoryStore store;
-    DiskClaim owner(store, "disk", "here"), copy(store, "disk", "there");
+    DiskClaim owner(store, "disk", "here", "1"), copy(store, "disk", "there", "1");
     EXPECT_EQ(checked(owner, 0), base::ok());
     EXPECT_TRUE(absl::IsAborted(checked(copy, 0)));
     EXPECT_EQ(checked(owner, 10'000), base::ok());
@@ -64,8 +64,8 @@ TEST(DiskClaim, ACopyIsRefusedForGoodOnceTheOwnerObjects) {
 
 TEST(DiskClaim, ARestartNeedsNoWaitAndAMovedDiskTakesOver) {
     io::object::MemoryStore store;
-    DiskClaim first(store, "disk", "here"), restarted(store, "disk", "here"),
-        moved(store, "disk", "there");
+    DiskClaim first(store, "disk", "here", "1"), restarted(store, "disk", "here", "1"),
+        moved(store, "disk", "there", "1");
     EXPECT_EQ(checked(first, 0), base::ok());
     EXPECT_EQ(checked(restarted, 0), base::ok());
     EXPECT_TRUE(absl::IsAborted(checked(moved, 0)));
@@ -76,7 +76,7 @@ TEST(DiskClaim, ARestartNeedsNoWaitAndAMovedDiskTakesOver) {
 
 TEST(DiskClaim, AnOutageOfTheStoreDoesNotCountAsSilence) {
     io::object::MemoryStore store;
-    DiskClaim owner(store, "disk", "here"), copy(store, "disk", "there");
+    DiskClaim owner(store, "disk", "here", "1"), copy(store, "disk", "there", "1");
     EXPECT_EQ(checked(owner, 0), base::ok());
     EXPECT_TRUE(absl::IsAborted(checked(copy, 0)));
     auto serve =

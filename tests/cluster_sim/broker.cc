@@ -62,7 +62,7 @@ void Broker::join() {
 }
 
 void Broker::enter_service(int64_t epoch) {
-    tiers_.start(around_.settings.cluster_id, epoch, follower_, std::nullopt);
+    tiers_.start(around_.settings.cluster_id, epoch, follower_, "");
     around_.service.subscribe(around_.home, [this](const auto& image, const auto& delta) {
         follower_.take(image, delta);
     });

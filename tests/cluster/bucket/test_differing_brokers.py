@@ -36,6 +36,21 @@ def test_the_others_take_the_backups_of_a_broker_that_differs(mistake, tmp_path,
         site.offline("backup", "verify", node=1)
 
 
+def test_a_broker_that_was_forgotten_in_a_move_of_the_bucket_stops_writing(tmp_path, store):
+    with Site(tmp_path / "site", store) as site:
+        site.serve()
+        site.back_up()
+        site.end()
+        shutil.copytree(store.path, tmp_path / "moved")
+        for node in (1, 2):
+            site.add_properties(node, f"bucket.url={tmp_path}/moved\n")
+        site.serve()
+        wait_for_warning(site, f"at {site.address(0)}, the other brokers write to another copy")
+        site("broker", "alter", "--all", "--set", "backup.interval.ms=500")
+        site.wait_for_log(1, "backup 2 is")
+        assert len(store.keys("backups/manifests")) == 1
+
+
 @pytest.fixture
 def single(tmp_path, store):
     """With tiered records."""
