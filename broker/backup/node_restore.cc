@@ -1,5 +1,6 @@
 #include "broker/backup/node_restore.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <utility>
@@ -239,9 +240,15 @@ class NodeRestore {
     }
 
     base::Result<metadata::ImagePtr> with_restore_options(const metadata::ImagePtr& image) const {
+        // Records that are older than an earlier restore keep its pause too.
+        const config::Configs no_file;
+        const base::RetentionPause earlier =
+            config::retention_pause(config::ConfigView(*image, metadata::kNoBroker, no_file));
+        const base::TimestampMs start_ms = std::max<int64_t>(
+            plan_.manifest.time_ms() - std::max<int64_t>(earlier.end_ms - earlier.start_ms, 0), 0);
         const std::map<std::string, std::optional<std::string>> options{
-            {config::retention_pause_start_ms, std::to_string(plan_.manifest.time_ms())},
-            {config::retention_pause_end_ms, std::to_string(io::wall_clock())},
+            {config::retention_pause_start_ms, std::to_string(start_ms)},
+            {config::retention_pause_end_ms, std::nullopt},  // until the first start
             {config::restore_accept_gaps,
              plan_.choices.accepts_gaps ? std::optional("true") : std::nullopt}};
         metadata::Delta delta(image);

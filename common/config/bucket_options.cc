@@ -119,9 +119,10 @@ std::vector<base::Option> restore_options() {
             .at_least(0)
             .in(cluster)
             .own(),
-        int64(retention_pause_end_ms, 0,
-              "See retention.pause.start.ms. A restore sets it to the time when it ends. 0: there "
-              "is no pause.")
+        int64(
+            retention_pause_end_ms, 0,
+            "See retention.pause.start.ms. A restored cluster sets it at its first start. 0: there "
+            "is no pause.")
             .at_least(0)
             .in(cluster)
             .own(),

@@ -7,6 +7,7 @@
 #include "common/metadata/features.h"
 #include "common/metadata/internal_topics.h"
 #include "common/metadata/link.h"
+#include "common/metadata/records.h"
 #include "common/metadata/tier.h"
 #include "controller/decisions/security.h"
 
@@ -144,6 +145,15 @@ Decision<kafka::ReportBucketResponse> report_bucket(const State& state,
     auto records = bucket_records(state.image, request);
     if (!records) return {{}, {records.error().code, records.error().message}};
     return {*std::move(records), {}};
+}
+
+Records end_retention_pause(const State& state, base::TimestampMs now) {
+    const config::Configs& configs = state.image.cluster_configs();
+    if (!configs.contains(config::retention_pause_start_ms) ||
+        configs.contains(config::retention_pause_end_ms))
+        return {};
+    return {metadata::broker_config_record(metadata::kNoBroker, config::retention_pause_end_ms,
+                                           std::to_string(now))};
 }
 
 std::optional<Error> tiering_error(const State& state, const std::string& topic,

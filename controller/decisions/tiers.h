@@ -16,6 +16,10 @@ Decision<kafka::CommitTierResponse> commit_tier(const State&, const kafka::Commi
 Decision<kafka::ReportBucketResponse> report_bucket(const State&,
                                                     const kafka::ReportBucketRequest&);
 
+/// A restore leaves the pause of retention without an end, which the cluster's first start gives
+/// it.
+Records end_retention_pause(const State&, base::TimestampMs now);
+
 /// The error for giving a topic, which need not exist yet, these configs: by Kafka's rules for
 /// tiered storage.
 std::optional<kafka::Error> tiering_error(const State&, const std::string& topic,

@@ -9,6 +9,7 @@
 #include "controller/decisions/reassignments.h"
 #include "controller/decisions/rebalance.h"
 #include "controller/decisions/security.h"
+#include "controller/decisions/tiers.h"
 #include "controller/decisions/tokens.h"
 #include "controller/raft/node_options.h"
 #include "controller/service/access_events.h"
@@ -151,7 +152,9 @@ void Service::Core::begin_deciding() {
     if (active() || stopped_ || !quorum_->standing().active) return;
     if (quorum_->image()->cluster_id().empty()) return found();
     head_ = quorum_->image();
-    fence_gone();
+    if (auto records = end_retention_pause(state(), options_.wall_clock()); !records.empty())
+        take(std::move(records), [](const Error&, int64_t) {});
+    if (active()) fence_gone();
 }
 
 /// Whoever ended before this controller was active, above all the broker beside the last one. That

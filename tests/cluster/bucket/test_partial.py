@@ -1,5 +1,7 @@
 """Backups and restores of a part of the cluster, and what they say about the rest."""
 
+import time
+
 import pytest
 
 from tests.cluster.bucket import tiered
@@ -99,6 +101,25 @@ def test_a_tier_needs_the_backup_until_it_is_copied(flags, single, store):
             wait_until(lambda: "the restored backup is not in" in single("cluster", "status").err, "the status warns")
         store.path.rmdir()
     assert single.consume("events") == OLD * 2
+
+
+def test_retention_pauses_from_each_backup_to_the_first_start(single, store):
+    def pause():
+        options = single("broker", "describe", 0, "-o", "json").json["config"]
+        return [int(options[f"retention.pause.{end}.ms"]["value"]) for end in ("start", "end")]
+
+    first = single.back_up()
+    single.destroy("second")
+    single.offline("restore", "node")
+    started_ms = time.time() * 1000
+    single.serve()
+    start, end = pause()
+    assert start == first["time_ms"] and end >= started_ms
+    second = single.back_up()
+    single.destroy("third")
+    single.run("restore", "node", "--from", store.path.with_name("second"), "--config", single.properties(0))
+    single.serve()
+    assert pause()[0] == second["time_ms"] - (end - start)
 
 
 def test_the_backup_of_a_table_stays_near_its_size(single):
