@@ -170,7 +170,7 @@ class NodeBackups final : public Backups {
         const int64_t due_after_ms = last->incomplete_partitions > 0
                                          ? std::min(interval_ms, kRetryIncompleteMs)
                                          : interval_ms;
-        return std::abs(cluster_.trusted_time() - last->time_ms) >= due_after_ms;
+        return std::abs(cluster_.wall_time() - last->time_ms) >= due_after_ms;
     }
 
     bool list(const metadata::Image& image) {

@@ -21,6 +21,7 @@ class HomeCluster final : public backup::Cluster {
     base::Status check_is_no_copy() override { return bucket_figures().copy_status; }
     base::Status sleep(std::chrono::milliseconds) override;
     base::InstantMs now() override;
+    base::TimestampMs wall_time() override { return io::wall_clock(); }
     base::TimestampMs trusted_time() override;
     uint64_t random() override;
 

@@ -106,9 +106,10 @@ class NodeRestore {
         const auto id = own_->objects().claim(plan_.target.cluster_id,
                                               static_cast<int64_t>(random_number() >> 1U));
         if (absl::IsFailedPrecondition(id.status()))
-            return base::precondition(base::message(id.status()) +
-                                      "\nIf another node was just restored there, use its "
-                                      "--backup, --brokers, --include and --exclude.");
+            return base::precondition(
+                base::message(id.status()) +
+                "\nIf an earlier run or another node has begun a restore there, use its "
+                "--backup, --brokers, --include and --exclude.");
         ASSIGN_OR_RETURN(bucket_id_, id);
         own_->wait_out_outages();
         return base::ok();

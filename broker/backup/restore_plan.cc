@@ -233,6 +233,9 @@ base::Result<std::unique_ptr<RestorePlan>> plan_restore(const Settings& settings
     add_partitions(settings, *plan);
     RETURN_IF_ERROR(choose_log_dirs(settings, *plan));
     add_restore_warnings(settings, *plan);
+    if (own_bucket_url(settings).starts_with(without_last_slash(source.url()) + "/"))
+        plan->warnings.emplace_back(
+            "bucket.url lies within the backup's, so never delete that whole prefix");
     return plan;
 }
 

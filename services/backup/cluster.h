@@ -40,6 +40,8 @@ class Cluster {
 
     virtual base::Status sleep(std::chrono::milliseconds) = 0;
     virtual base::InstantMs now() = 0;
+    /// It dates backups. The trusted time lags after a long stop, and only decides what expires.
+    virtual base::TimestampMs wall_time() { return trusted_time(); }
     /// See io::trusted_clock.
     virtual base::TimestampMs trusted_time() = 0;
     virtual uint64_t random() = 0;

@@ -50,7 +50,7 @@ class Cutter {
         deadline_ = cluster_.now() + rules_.max_hold.count();
         hold.begin(rules_.is_tolerant ? cluster_.now() + kTolerantDrainMs : deadline_);
         base::Status status = check_hold(hold);
-        cut_.time_ms = cluster_.trusted_time();
+        cut_.time_ms = cluster_.wall_time();
         if (status.ok()) status = read_stages();
         hold.end();
         RETURN_IF_ERROR(status);

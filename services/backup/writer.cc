@@ -138,7 +138,7 @@ base::Status Writer::load_parent(int64_t id, const metadata::Image& image) {
     ASSIGN_OR_RETURN(const bool can_share, has_current_key(objects_, id));
     if (!can_share) return base::ok();
     draft_.parent_nonce = parent->nonce();
-    draft_.checks = {*parent, request_.check_interval_ms, cluster_.trusted_time()};
+    draft_.checks = {*parent, request_.check_interval_ms, cluster_.wall_time()};
     for (const auto& topic : parent->topics()) draft_.topics[topic.id()].inherit(topic);
     return base::ok();
 }

@@ -34,7 +34,7 @@ base::Status awaits_objection() {
 base::Status is_copy_of_a_disk() {
     return base::precondition(
         "another running broker uses this bucket with a copy of this broker's disk. If this one is "
-        "the clone, remove its bucket.url; otherwise stop the clone, and restart this one");
+        "the clone, change its bucket.url; otherwise stop the clone, and restart this one");
 }
 
 base::Result<int64_t> bucket_id_in(const base::Result<base::Bytes>& claim,
