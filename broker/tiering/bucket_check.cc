@@ -85,7 +85,7 @@ void BucketCheck::check_disk(int64_t id, OnId done) {
     if (!disk_)
         disk_.emplace(*setup_.store, disk_id_of(*self), place_, self->incarnation.to_string());
     auto on_shard = [this, id, done = std::move(done)](const base::Status& status) mutable {
-        if (status.ok()) return look_for_peers(0, id, std::move(done));
+        if (status.ok()) return check_peers(0, id, std::move(done));
         if (!absl::IsUnavailable(status) || !copy_status_.ok()) copy_status_ = status;
         done(judge(status));
     };
@@ -104,7 +104,7 @@ std::vector<const metadata::Broker*> BucketCheck::peers() const {
     return out;
 }
 
-void BucketCheck::look_for_peers(size_t next, int64_t id, OnId done) {
+void BucketCheck::check_peers(size_t next, int64_t id, OnId done) {
     const auto all = peers();
     while (next < all.size() && seen_[all[next]->id] == all[next]->incarnation) ++next;
     if (next >= all.size()) return done(judge_peers(id));
@@ -112,7 +112,7 @@ void BucketCheck::look_for_peers(size_t next, int64_t id, OnId done) {
                      done = std::move(done)](const base::Result<std::string>& stored) mutable {
         if (!stored.ok()) return done(judge(stored.status()));
         if (*stored == incarnation.to_string()) seen_[peer] = incarnation;
-        look_for_peers(next + 1, id, std::move(done));
+        check_peers(next + 1, id, std::move(done));
     };
     tiering::DiskClaim::read_incarnation(
         *setup_.store, disk_id_of(*all[next]),

@@ -40,7 +40,7 @@ class BucketCheck {
     /// The active brokers that use their bucket.
     std::vector<const metadata::Broker*> peers() const;
     /// Reads the claims of those that are not in `seen_`, one after the other.
-    void look_for_peers(size_t next, int64_t id, OnId done);
+    void check_peers(size_t next, int64_t id, OnId done);
     base::Result<int64_t> judge_peers(int64_t id);
     base::Result<int64_t> judge(base::Result<int64_t> id);
     bool awaits_other_brokers() const;

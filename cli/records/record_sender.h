@@ -18,7 +18,7 @@ struct Deliveries {
     rd_kafka_resp_err_t first_error = RD_KAFKA_RESP_ERR_NO_ERROR;
     bool first_failure_has_key = false;
     int64_t first_failed_line = 0;
-    /// Of the last outcome, or the end of the last throttle.
+    /// When the last outcome came, or the last throttle ends.
     std::chrono::steady_clock::time_point progress_at;
 };
 

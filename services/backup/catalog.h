@@ -24,7 +24,7 @@ using moldau::backup::v1::TopicIndex;
 
 inline const std::string data_folder = tiering::backup_data_folder;
 std::string manifest_key(int64_t id);
-/// Of the names of the objects that are written for this backup.
+/// The names of the objects that are written for this backup begin with this.
 std::string data_name_prefix(int64_t id);
 /// Only the backup `id` may be the first to refer to the object.
 std::string data_name(int64_t id, uint64_t random, std::string_view kind);

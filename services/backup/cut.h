@@ -17,7 +17,7 @@ using Ends = kafka::CutBackupResponse::Ends;
 struct Cut {
     metadata::ImagePtr image;
     base::TimestampMs time_ms = 0;
-    /// Of all topics but __transaction_state. One that could not be read has an error.
+    /// All topics but __transaction_state have these. An end that could not be read has an error.
     std::map<base::TopicId, std::vector<Ends>> ends;
     /// The partitions of __transaction_state whose commits may be torn.
     std::set<int32_t> unsettled_coordinators;

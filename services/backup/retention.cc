@@ -25,7 +25,7 @@ struct Retained {
     int64_t foreign_id = 0;  // of the newest older one that needs another key
 };
 
-/// Of the backups that are old enough to expire, keeps those that retention has to.
+/// Takes the last complete backup, and those that need another key, out of the expired ones.
 base::Status keep_exceptions(Objects& objects, bool has_complete, Retained& out) {
     const std::vector<int64_t> old = std::exchange(out.expired, {});
     for (auto id = old.rbegin(); id != old.rend(); ++id) {
