@@ -197,7 +197,7 @@ class NodeRestore {
         ASSIGN_OR_RETURN(const auto finished, progress().find(Step::tier, id));
         metadata::v1::Record record;
         if (finished && record.ParseFromString(*finished) &&
-            !(copies && record.tier().source_bytes() > 0)) {
+            (!copies || record.tier().source_bytes() == 0)) {
             if (copies) on_bytes_(p.bytes);
             return record;
         }

@@ -170,7 +170,7 @@ void Tiers::stop() {
 }
 
 void Tiers::check_bucket() {
-    check_.run([this](base::Result<int64_t> id) { bucket_checked(std::move(id)); });
+    check_.run([this](const base::Result<int64_t>& id) { bucket_checked(id); });
 }
 
 void Tiers::report_failed_check(const base::Status& status) {
@@ -185,7 +185,7 @@ void Tiers::report_failed_check(const base::Status& status) {
     error_ = base::message(status);
 }
 
-void Tiers::bucket_checked(base::Result<int64_t> id) {
+void Tiers::bucket_checked(const base::Result<int64_t>& id) {
     if (stopped_) return;
     const metadata::Image& image = *first_.image;
     // A partition waits while there is no verdict, but counts an error as its own failure.

@@ -39,7 +39,7 @@ class Tiers {
 
     // On the first shard.
     void check_bucket();
-    void bucket_checked(base::Result<int64_t> id);
+    void bucket_checked(const base::Result<int64_t>& id);
     /// Deletes the objects of these topics, one after the other, and then waits for the next check.
     void remove_topics(std::vector<base::TopicId>);
     void report_failed_check(const base::Status&);

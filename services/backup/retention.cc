@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
@@ -28,16 +29,16 @@ struct Retained {
 /// Takes the last complete backup, and those that need another key, out of the expired ones.
 base::Status keep_exceptions(Objects& objects, bool has_complete, Retained& out) {
     const std::vector<int64_t> old = std::exchange(out.expired, {});
-    for (auto id = old.rbegin(); id != old.rend(); ++id) {
-        auto manifest = read_manifest(objects, *id);
+    for (const int64_t id : std::views::reverse(old)) {
+        auto manifest = read_manifest(objects, id);
         if (!manifest.ok() && !is_unreadable(manifest.status())) return manifest.status();
         if (absl::IsFailedPrecondition(manifest.status())) {
-            out.foreign_id = std::max(out.foreign_id, *id);
+            out.foreign_id = std::max(out.foreign_id, id);
         } else if (manifest.ok() && !has_complete && manifest->incomplete_partitions().empty()) {
             out.roots.push_back(*std::move(manifest));
             has_complete = true;
         } else {
-            out.expired.push_back(*id);
+            out.expired.push_back(id);
         }
     }
     std::ranges::sort(out.expired);
