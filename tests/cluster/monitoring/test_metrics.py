@@ -126,6 +126,7 @@ def test_all_that_is_documented_is_told(three):
     missing = [name for name, kind in documented
                if (name + "_count" if kind == "histogram" else name) not in told
                and name != "moldau_share_lag"  # needs a share group: test_share_fetch.py
+               and name != "moldau_tier_size_bytes"  # needs a tiered topic: bucket/test_console.py
                and name != BACKGROUND_LIMIT  # needs a recent produce: see below
                and not name.startswith("moldau_link_")  # these need a link: test_copying.py
                and not name.startswith("moldau_certificate_")]  # these need TLS: test_certificates.py
