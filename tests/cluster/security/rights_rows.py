@@ -334,6 +334,8 @@ def console_rows(topic: Topic) -> list[ConsoleRow]:
         row("controllers", "describe cluster"),
         row("balance", "describe cluster"),
         row("links", "describe cluster"),
+        row("backups", "describe cluster"),
+        row("deleted-topics", "describe cluster"),
         row("topics", "describe topic", omits=name),
         row("partitions", "describe topic", omits=name),
         row(f"partitions?topic={name}", "describe topic"),
