@@ -267,7 +267,10 @@ Violation run_and_check(Cluster& cluster, Defences defences) {
 }
 
 Violation run_seed(uint64_t seed, bool trace, Totals& totals) {
-    Scenario scenario = draw_scenario(seed);
+    return run_scenario(draw_scenario(seed), seed, trace, totals);
+}
+
+Violation run_scenario(Scenario scenario, uint64_t seed, bool trace, Totals& totals) {
     std::map<Defences, std::vector<InstantMs>> outages;
     for (const Defences defences : {Defences::on, Defences::off}) {
         const bool is_on = defences == Defences::on;

@@ -20,7 +20,9 @@ struct Totals {
     uint64_t outage_without_defences_ms = 0;
 };
 
-/// Runs the scenario of a seed with the defences on and off, and also checks invariant 6.
+/// Runs a scenario with the defences on and off, and also checks invariant 6.
+Violation run_scenario(Scenario, uint64_t seed, bool trace, Totals&);
+/// Runs the scenario that is drawn from this seed.
 Violation run_seed(uint64_t seed, bool trace, Totals&);
 
 }  // namespace cluster_sim
