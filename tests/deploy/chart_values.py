@@ -26,6 +26,7 @@ BALANCED = {"external.type": "LoadBalancer"}
 DEDICATED = {"dedicatedControllers.enabled": True}
 SINGLE = {"singleEndpoint": "kafka.example.org:9092"}
 BUCKET = {"bucket.url": "s3://b/new"}
+RESTORED = {**BUCKET, "restore": {"from": "s3://b/old", "backup": 1}}
 FILES = {"apply.files": {"shop.yaml": "topics: []"}}
 USERS = {**TLS, "strimzi.userOperator": True}
 
@@ -111,9 +112,11 @@ CASES = {
     "bucket.roleArn": Case("arn:mine", f"{OPTIONS}.AWS_ROLE_ARN", "arn:mine", BUCKET),
     "bucket.keySecret": Case("mine", f"{POD}.volumes", "secretName: mine", BUCKET),
     "bucket.backupIntervalMs": Case(617, f"{OPTIONS}.KAFKA_BACKUP_INTERVAL_MS", "617", BUCKET),
-    **{f"restore.{key}": Case(value, f"{OPTIONS}.RESTORE_{key.upper()}", str(value),
-                              {**BUCKET, "restore": {"from": "s3://b/old", "backup": 1}})
-       for key, value in (("from", "s3://b/mine"), ("backup", 617))},
+    "restore.from": Case("s3://b/mine", f"{OPTIONS}.RESTORE_FROM", "s3://b/mine", RESTORED),
+    "restore.backup": Case(617, f"{OPTIONS}.RESTORE_BACKUP", "617", RESTORED),
+    "restore.acceptGaps": Case(True, f"{POD}.initContainers.0.args", "--accept-gaps", RESTORED),
+    "restore.secret": Case("mine", f"{POD}.volumes", "secretName: mine", RESTORED),
+    "restore.options": Case({"bucket.region": "mars"}, f"{POD}.initContainers.0.args", "bucket.region=mars", RESTORED),
     "apply.files": Case({"shop.yaml": "topics: []"}, "ConfigMap/moldau-apply data", "topics"),
     "apply.passwordSecret": Case("mine", f"{JOB}.spec.volumes", "secretName: mine", FILES),
     "apply.args": Case(["--yes"], f"{JOB}.spec.containers.0.args", "--yes", FILES),
