@@ -11,6 +11,7 @@ installation. Released charts accepted those under "unused", so NOTES.txt warns 
 {{- $operator := or $strimzi.topicOperator $strimzi.userOperator }}
 {{- $bucket := $v.bucket | default dict }}
 {{- $apply := $v.apply | default dict }}
+{{- $restore := $v.restore | default dict }}
 {{- /* A row has a value's name, whether it is set, whether its need is met, and the need. */}}
 {{- $refused := list
   (list "nameOverride" $v.nameOverride (not $v.fullnameOverride) "an empty fullnameOverride")
@@ -62,6 +63,9 @@ installation. Released charts accepted those under "unused", so NOTES.txt warns 
   (list "bucket.secret" (without (list $bucket.secret | compact) "moldau-bucket") (and $bucket.url (not $bucket.roleArn)) "bucket.url, and an empty bucket.roleArn")
   (list "bucket.keySecret" (without (list $bucket.keySecret | compact) "moldau-bucket-key") $bucket.url "bucket.url")
   (list "bucket.backupIntervalMs" (not (has (int $bucket.backupIntervalMs) (list 0 3600000))) $bucket.url "bucket.url")
+  (list "restore.acceptGaps" $restore.acceptGaps $restore.from "restore.from")
+  (list "restore.secret" $restore.secret $restore.from "restore.from")
+  (list "restore.options" $restore.options $restore.from "restore.from")
   (list "apply.passwordSecret" (without (list $apply.passwordSecret | compact) "moldau-passwords") $apply.files "apply.files")
   (list "apply.args" $apply.args $apply.files "apply.files")
   (list "docsUrl" $v.docsUrl $v.monitoring "monitoring")
