@@ -45,8 +45,9 @@ base::Status ask(Witness& witness, const Access& access, Deadline deadline) {
         if (config.name == config::kCertificateWarnings)
             witness.certificate_warnings = absl::StrSplit(config.value, '\n', absl::SkipEmpty());
     }
-    if (!absl::IsFailedPrecondition(broker_with_backups(client).status()))
-        witness.backups = describe_backups(client, false);
+    if (const auto broker = broker_with_backups(client);
+        !absl::IsFailedPrecondition(broker.status()))
+        witness.backups = describe_backups(client, broker, false);
     // Between two controllers there is none for a moment.
     const auto quorum = client.retry([&]() -> base::Result<Quorum> {
         auto described = describe_quorum(client);

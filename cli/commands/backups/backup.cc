@@ -30,7 +30,14 @@ struct BackupCreate {
                 absl::StrCat("backup ", done.finished_backup,
                              " is complete, but is not listed: ", done.list_error));
         print(*found);
-        return base::ok();
+        if (found->incomplete_partitions == 0) return base::ok();
+        return with_exit_code(
+            Exit::unmet,
+            base::precondition("the backup is incomplete in " +
+                               counted(found->incomplete_partitions, "partition") + ", such as " +
+                               found->first_gap +
+                               "\nIt can be restored with these gaps. Repair the partitions, or "
+                               "list their topics in backup.topics.exclude."));
     }
 
     /// A run sees only that the bucket is unclaimed, not why the claim has failed.
@@ -43,7 +50,7 @@ struct BackupCreate {
 
     base::Result<kafka::DescribeBackupsResponse> create(KafkaClient& client) const {
         constexpr base::Backoff backoff{.initial_ms = 10, .max_ms = 500};
-        ASSIGN_OR_RETURN(Connection* const broker, broker_with_backups(client));
+        ASSIGN_OR_RETURN(Connection* const broker, broker_with_the_bucket(client));
         ASSIGN_OR_RETURN(const auto started, client.call<kafka::CreateBackupResponse>(
                                                  broker, kafka::CreateBackupRequest{full}));
         if (started.error_code == kafka::ErrorCode::invalid_config)
@@ -71,9 +78,6 @@ struct BackupCreate {
                         std::to_string(one.id).c_str(), utc_text(one.time_ms).c_str(),
                         counted(one.topics, "topic").c_str(), bytes_text(one.bytes).c_str(),
                         bytes_text(std::min(one.uploaded_bytes, one.bytes)).c_str());
-        if (one.incomplete_partitions > 0)
-            print_warning("it is incomplete in " + counted(one.incomplete_partitions, "partition") +
-                          ", such as " + one.first_gap);
     }
 };
 
@@ -115,8 +119,9 @@ struct BackupList {
 
     base::Result<std::vector<kafka::BackupSummary>> from_cluster() const {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
-        ASSIGN_OR_RETURN(auto response,
-                         client.retry([&] { return describe_backups(client, true); }));
+        ASSIGN_OR_RETURN(auto response, client.retry([&] {
+            return describe_backups(client, broker_with_the_bucket(client), true);
+        }));
         if (response.list_error.empty()) return std::move(response.backups);
         return base::precondition("can't list the backups: " + response.list_error);
     }

@@ -34,7 +34,8 @@ base::Status Conductor::wait_until_tiered(double seconds) {
 base::Status Conductor::wait_for_next_backup(double seconds) {
     std::optional<int64_t> previous;
     const auto is_taken = [&](cli::KafkaClient& client) -> base::Result<bool> {
-        ASSIGN_OR_RETURN(const auto state, cli::describe_backups(client, true));
+        ASSIGN_OR_RETURN(const auto state,
+                         cli::describe_backups(client, cli::broker_with_backups(client), true));
         if (!state.list_error.empty()) return false;
         const kafka::BackupSummary* const last = kafka::last_good_backup(state);
         const int64_t id = last == nullptr ? 0 : last->id;

@@ -71,8 +71,8 @@ class Site(Moldau):
         wait_until(lambda: all(self.local_bytes(topic, node) <= 20_000 for node in self.processes),
                    "at most one segment is left on each disk")
 
-    def back_up(self, *flags):
-        return self("backup", "create", "-o", "json", "--timeout", TIMEOUT_SECONDS, *flags).json
+    def back_up(self, *flags, **expected):
+        return self("backup", "create", "-o", "json", "--timeout", TIMEOUT_SECONDS, *flags, **expected).json
 
     def destroy(self, new_bucket="restored"):
         """Leaves blank nodes, with a bucket.url of their own."""

@@ -6,7 +6,7 @@ import pytest
 
 from tests.cluster.bucket import tiered
 from tests.cluster.bucket.site import Site
-from tests.harness.command import ERROR, USAGE, moldau
+from tests.harness.command import ERROR, OK, USAGE, moldau
 from tests.harness.waiting import wait_until
 
 VALUES = tiered.values(0, 200)
@@ -27,6 +27,8 @@ def test_the_others_take_the_backups_of_a_broker_that_differs(mistake, tmp_path,
         site.add_properties(0, setting + "\n")
         site.serve(0)
         wait_for_warning(site, f"at {site.address(0)}, ")
+        for verb in ("create", "list"):
+            assert moldau("backup", verb, "-b", site.address(0)).code == OK
         site("broker", "alter", "--all", "--set", "backup.interval.ms=500", "--set", "backup.retention.ms=0")
         site.wait_for_log(1, "expired backups", 2)
         site("broker", "alter", "--all", "--set", "backup.interval.ms=0")

@@ -6,7 +6,7 @@ import pytest
 
 from tests.cluster.bucket import tiered
 from tests.cluster.bucket.site import Site
-from tests.harness.command import ERROR, USAGE, moldau
+from tests.harness.command import ERROR, UNMET, USAGE, moldau
 from tests.harness.waiting import wait_until
 
 OLD, NEW = tiered.values(0, 100), tiered.values(100, 10)
@@ -36,7 +36,7 @@ def test_an_offline_partition_is_named_and_the_backup_is_not_good(tmp_path, stor
         site.produce("scratch", NEW)
         site.kill(2)
         site.produce("orders", NEW)
-        assert site.back_up()["first_gap"].startswith("scratch-0: ")
+        assert site.back_up(code=UNMET)["first_gap"].startswith("scratch-0: ")
         site("broker", "alter", "--all", "--set", "backup.interval.ms=1h")
         status = ["cluster", "status", "-b", site.address(0)]
         wait_until(lambda: "incomplete in 1 partition, such as scratch-0" in moldau(*status).err, "the status warns")
