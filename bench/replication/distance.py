@@ -3,11 +3,14 @@
     ./dev bench distance [--quick] [--rounds N] [--round-trip-ms MS]
 
 It needs root. The nodes reach each other through a TUN device that delays every packet, in a network namespace with
-the TCP buffers of docs/production.md. Their logs are in memory.
+the TCP buffers of docs/production.md. Their logs are in memory. A rate is that of the second half of the bytes, after
+TCP's slow start; the seconds are those of the whole copy.
 """
 
 import argparse
 import collections
+import concurrent.futures
+import contextlib
 import fcntl
 import multiprocessing
 import os
@@ -20,6 +23,8 @@ import sys
 import tempfile
 import threading
 import time
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
 
 from bench.common import arguments
 from bench.common.loads import TOPIC, Load
@@ -30,10 +35,10 @@ from tests.harness.ports import controller_port
 PORT, PLAIN_PORT = 22790, 22789
 NEAR, FAR, DEVICE = "192.0.2.1", "192.0.2.2", "far"
 TUNSETIFF, IFF_TUN_WITHOUT_HEADER = 0x400454CA, 0x1001
-RECORD_BYTES = 100_000
+RECORD_BYTES, TCP_BUFFER_BYTES = 100_000, 32 << 20
 SET_UP = f"""ip link set lo up && ip address add {NEAR}/24 dev {DEVICE} &&
 ip link set {DEVICE} mtu 60000 txqueuelen 5000 up &&
-sysctl -qw net.ipv4.tcp_wmem="4096 16384 33554432" net.ipv4.tcp_rmem="4096 131072 33554432" """
+sysctl -qw net.ipv4.tcp_wmem="4096 16384 {TCP_BUFFER_BYTES}" net.ipv4.tcp_rmem="4096 131072 {TCP_BUFFER_BYTES}" """
 
 
 def reflect(device: int, delay_seconds: float) -> None:
@@ -65,23 +70,58 @@ class FarNodes(Moldau):
                 f"advertised.listeners={clients},CONTROLLER://{self.controller_address(node)}\n")
 
 
-def plain_mb_per_s(size: int) -> float:
+class Copy(NamedTuple):
+    mb_per_s: float
+    seconds: float
+
+
+def time_copy(size: int, copy: Callable[[], None], on_progress: Callable[[int], None] = lambda _: None) -> Copy:
+    begin, before = time.monotonic(), bytes_over_link()
+    samples = []
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        copying = pool.submit(copy)
+        while concurrent.futures.wait([copying], 0.05).not_done:
+            samples.append((time.monotonic(), bytes_over_link() - before))
+            on_progress(samples[-1][1])
+        copying.result()
+    steady = [(at, copied) for at, copied in samples if size // 2 <= copied < size]
+    if len(steady) < 2:
+        raise RuntimeError("the bytes have not taken the long link")
+    (first_at, first), (last_at, last) = steady[0], steady[-1]
+    return Copy((last - first) / 1e6 / (last_at - first_at), time.monotonic() - begin)
+
+
+@contextlib.contextmanager
+def warm_memory(folder: str, size: int) -> Iterator[Callable[[int], None]]:
+    """Yields a function that frees used pages just ahead of a copy, given how many bytes that has reached.
+
+    A virtual machine takes so long for the first use of a page that this would limit the replica, and not the link.
+    """
+    with tempfile.TemporaryFile(dir=folder, buffering=0) as ballast:
+        for _ in range(size // RECORD_BYTES):
+            ballast.write(bytes(RECORD_BYTES))
+        yield lambda copied: os.truncate(ballast.fileno(), max(size - copied - 2 * TCP_BUFFER_BYTES, 0))
+
+
+def plain_copy(size: int) -> Copy:
     def send() -> None:
         block = bytes(RECORD_BYTES)
         with socket.create_connection((FAR, PLAIN_PORT)) as connection:
             for _ in range(size // RECORD_BYTES):
                 connection.sendall(block)
 
-    with socket.create_server((NEAR, PLAIN_PORT)) as server:
-        begin, buffer = time.monotonic(), bytearray(1 << 20)
+    def receive() -> None:
+        buffer = bytearray(1 << 20)
         threading.Thread(target=send).start()
         with server.accept()[0] as connection:
             while connection.recv_into(buffer):
                 pass
-        return size / 1e6 / (time.monotonic() - begin)
+
+    with socket.create_server((NEAR, PLAIN_PORT)) as server:
+        return time_copy(size, receive)
 
 
-def replica_mb_per_s(options: argparse.Namespace, size: int) -> float:
+def replica_copy(options: argparse.Namespace, size: int) -> Copy:
     with tempfile.TemporaryDirectory(dir="/dev/shm", ignore_cleanup_errors=True) as memory, \
             FarNodes(options.build / "moldau", pathlib.Path(memory, "nodes"), PORT) as nodes:
         def move_to(replicas: str) -> None:
@@ -96,12 +136,8 @@ def replica_mb_per_s(options: argparse.Namespace, size: int) -> float:
         move_to("0")
         load.load("produce", TOPIC, "-n", size // RECORD_BYTES, "--record-bytes", RECORD_BYTES, "--warmup", 0,
                   "--seconds", 600)
-        begin, before = time.monotonic(), bytes_over_link()
-        move_to("0,1")
-        seconds = time.monotonic() - begin
-        if bytes_over_link() - before < size:
-            raise RuntimeError("the records have not taken the long link")
-        return size / 1e6 / seconds
+        with warm_memory(memory, size) as free_ahead:
+            return time_copy(size, lambda: move_to("0,1"), free_ahead)
 
 
 def main() -> int:
@@ -116,11 +152,12 @@ def main() -> int:
     fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH", DEVICE.encode(), IFF_TUN_WITHOUT_HEADER))
     subprocess.run(["sh", "-c", SET_UP], check=True)
     multiprocessing.Process(target=reflect, args=(device, options.round_trip_ms / 2000), daemon=True).start()
-    size = 200_000_000 if options.quick else 2_000_000_000
-    pairs = [(replica_mb_per_s(options, size), plain_mb_per_s(size)) for _ in range(options.rounds)]
-    print(markdown_table(["Round trip, ms", "A new replica, MB/s", "Plain TCP, MB/s", "Ratio"],
-                         [[str(options.round_trip_ms), *(spread(rates) for rates in zip(*pairs, strict=True)),
-                           spread([replica / plain for replica, plain in pairs])]]))
+    size = 500_000_000 if options.quick else 3_000_000_000
+    pairs = [(replica_copy(options, size), plain_copy(size)) for _ in range(options.rounds)]
+    rows = [[name, *(spread(column) for column in zip(*copies, strict=True))]
+            for name, copies in zip(("a new replica", "plain TCP"), zip(*pairs, strict=True), strict=True)]
+    rows.append(["ratio", spread([replica.mb_per_s / plain.mb_per_s for replica, plain in pairs]), ""])
+    print(markdown_table([f"{size / 1e9:g} GB at {options.round_trip_ms} ms", "MB/s", "Seconds"], rows))
     return 0
 
 
