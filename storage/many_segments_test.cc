@@ -130,6 +130,12 @@ TEST_F(ManySegmentsTest, AnIdleSegmentTakesAtMostTwentyBytes) {
     EXPECT_LE(heap_of_log(), max_bytes) << "a pass over the whole log unpacks no segments";
 }
 
+TEST_F(ManySegmentsTest, RollsPackTheSegmentsBehindThem) {
+    open();
+    add_segments(500);
+    EXPECT_LE(heap_of_log(), 20'000u);
+}
+
 TEST_F(ManySegmentsTest, AScrubPacksTheSegmentsBehindIt) {
     open();
     add_segments(500);

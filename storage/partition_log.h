@@ -195,6 +195,7 @@ class PartitionLog final : public Log {
     base::Status remove_segments(size_t count, base::TimestampMs now);
     /// Frees the memory and the descriptors of idle segments. This invalidates references to them.
     base::Status release_segments();
+    bool may_release_segments() const;
 
     /// Returns whether the search is over.
     base::Result<bool> find_in(const Segment&, base::TimestampMs target, base::Offset limit,

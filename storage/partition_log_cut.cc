@@ -302,9 +302,13 @@ base::Status PartitionLog::remove_segments(size_t count, base::TimestampMs now) 
     return base::ok();
 }
 
+/// An index file must not appear while compaction replaces its segment, or a move copies it.
+bool PartitionLog::may_release_segments() const {
+    return !compaction_.swapping() && !move_.in_progress();
+}
+
 base::Status PartitionLog::release_segments() {
-    // An index file must not appear while compaction replaces its segment, or a move copies it.
-    if (compaction_.swapping() || move_.in_progress()) return base::ok();
+    if (!may_release_segments()) return base::ok();
     active().shrink_index();
     segments_.release_idle();
     segments_.pack();

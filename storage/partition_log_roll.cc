@@ -65,6 +65,9 @@ base::Status PartitionLog::roll(base::TimestampMs now) {
     }
     WriteBatch batch;
     segments_.push_back(*std::move(fresh));
+    // A log may roll thousands of times between two rounds of maintenance. The segment that was
+    // closed by the roll before this one has usually been synced and replicated.
+    if (segments_.size() > 2 && may_release_segments()) segments_.pack_now(segments_.size() - 3);
     directory_dirty_ = true;
     put_snapshot(batch, end());
     return store(std::move(batch), Store::Durability::buffered);

@@ -171,4 +171,11 @@ void SegmentList::pack_scanned(size_t index) {
     pack_if_possible(object);
 }
 
+void SegmentList::pack_now(size_t index) {
+    const auto object = unpacked_.find(rows_[index][0]);
+    if (object == unpacked_.end()) return;
+    object->second->release();
+    pack_if_possible(object);
+}
+
 }  // namespace storage

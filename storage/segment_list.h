@@ -16,7 +16,7 @@ namespace storage {
 /// segment, so passes over the whole log use outlines.
 ///
 /// A reference to a segment is valid until that segment is removed or replaced, or until the next
-/// pack() or pack_scanned(). Work that outlasts a call into the log must hold the segment's file()
+/// call that packs it. Work that outlasts a call into the log must hold the segment's file()
 /// instead. That also keeps the segment unpacked, so its file and its truncations() can be compared
 /// later.
 class SegmentList {
@@ -61,6 +61,8 @@ class SegmentList {
     void pack();
     /// Packs a closed segment that a scan has finished with, unless a reader or a client uses it.
     void pack_scanned(size_t index);
+    /// Packs a closed segment even if it was used lately, unless its file is held.
+    void pack_now(size_t index);
 
   private:
     using Rows = PackedRows<7>;
