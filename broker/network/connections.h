@@ -90,8 +90,9 @@ class Connections {
     std::vector<OfShard> of_shard_;
     ConnectionCounts counts_;  // on the first shard
     Passwords passwords_;      // on the first shard
-    IdleHeap idle_heap_;       // on the first shard
-    uint64_t refused_ = 0;     // connections, on the first shard
+    /// On the first shard. The recovery leaves freed memory, so its first size is not steady.
+    IdleHeap idle_heap_{0};
+    uint64_t refused_ = 0;  // connections, on the first shard
     std::atomic<base::InstantMs> full_until_ = 0;
     bool told_misled_ = false;  // on the first shard
 };

@@ -17,6 +17,10 @@ class IdleHeap {
     static constexpr uint64_t kGrowthDivisor = 16;
     static constexpr uint64_t kGrowthCalls = 5;
 
+    /// By default the size at the first call counts as steady.
+    explicit IdleHeap(uint64_t steady_bytes = std::numeric_limits<uint64_t>::max())
+        : baseline_(steady_bytes) {}
+
     /// `taken`: bytes that large requests have taken since the start.
     bool should_return(uint64_t taken, uint64_t resident_bytes) {
         const bool resting = taken - last_ < kRestBytes;
@@ -36,7 +40,7 @@ class IdleHeap {
   private:
     uint64_t last_ = 0;
     uint64_t returned_ = 0;
-    uint64_t baseline_ = std::numeric_limits<uint64_t>::max();  // the size that counts as steady
+    uint64_t baseline_;  // the size that counts as steady
     uint64_t grown_calls_ = 0;
 };
 

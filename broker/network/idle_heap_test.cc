@@ -61,6 +61,12 @@ TEST(IdleHeap, RetriesUntilTheNewSizeIsSteady) {
     EXPECT_EQ(count_returns(heap, 2 * kSteadyBytes, 1000), 0);
 }
 
+TEST(IdleHeap, ReturnsWhatTheStartHasFreed) {
+    IdleHeap heap(0);
+    EXPECT_GT(count_returns(heap, kSteadyBytes, 150), 10);
+    EXPECT_EQ(count_returns(heap, kSteadyBytes, 1000), 0);
+}
+
 TEST(IdleHeap, IgnoresGrowthDuringABurst) {
     IdleHeap heap;
     for (uint64_t i = 1; i < 100; ++i)
