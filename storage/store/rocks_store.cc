@@ -106,6 +106,8 @@ rocksdb::Options options(rocksdb::WalFilter& filter) {
     table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
     options.memtable_prefix_bloom_size_ratio = 0.02;
     options.memtable_whole_key_filtering = true;
+    // Otherwise each scan of a new log would read the next row, which may be megabytes of metadata.
+    table.index_type = rocksdb::BlockBasedTableOptions::kBinarySearchWithFirstKey;
     table.cache_index_and_filter_blocks = true;
     options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
     return options;

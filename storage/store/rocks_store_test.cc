@@ -111,6 +111,19 @@ TEST_F(RocksStoreTest, AScanDoesNotPassTheDeletedRowsAfterItsPrefix) {
     EXPECT_EQ(rocksdb::get_perf_context()->internal_delete_skipped_count, 100u);
 }
 
+TEST_F(RocksStoreTest, AScanDoesNotReadTheLargeRowAfterItsPrefix) {
+    WriteBatch batch;
+    batch.put("b", std::string(1 << 20, 'x'));
+    ASSERT_TRUE(open_rocks_store(directory_).value()->write(batch, Durability::synced).ok());
+    const auto store = open_rocks_store(directory_).value();  // which moves the row to a table
+    rocksdb::SetPerfLevel(rocksdb::PerfLevel::kEnableCount);
+    rocksdb::get_perf_context()->Reset();
+    ASSERT_TRUE(store->scan("a", [](auto, auto) { return true; }).ok());
+    EXPECT_LT(rocksdb::get_perf_context()->block_read_byte, 4096u);
+    ASSERT_TRUE(store->scan("b", [](auto, auto) { return true; }).ok());
+    EXPECT_GT(rocksdb::get_perf_context()->block_read_byte, 1u << 20);
+}
+
 TEST_F(RocksStoreTest, OpensOnce) {
     auto store = open_rocks_store(directory_);
     ASSERT_TRUE(store.ok());
