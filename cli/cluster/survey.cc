@@ -69,6 +69,17 @@ base::Status ask(Witness& witness, const Access& access, Deadline deadline) {
 /// A line: what to do about it is for who knows what else is wrong.
 std::string first_line(const std::string& text) { return text.substr(0, text.find('\n')); }
 
+/// The first broker that answers decides which cluster is meant.
+void disregard_other_clusters(Survey& survey) {
+    std::string meant;
+    for (Witness& witness : survey.witnesses) {
+        const std::string id = witness.answers() ? witness.cluster.cluster_id : "";
+        if (meant.empty()) meant = id;
+        if (id.empty() || id == meant) continue;
+        witness = {witness.address, witness.address.text() + " belongs to another cluster, " + id};
+    }
+}
+
 void ask_each(const std::vector<Endpoint>& addresses, const Access& access, milliseconds patience,
               Survey& out) {
     const Deadline deadline = std::chrono::steady_clock::now() + patience;
@@ -81,6 +92,7 @@ void ask_each(const std::vector<Endpoint>& addresses, const Access& access, mill
                 witness.silence = first_line(base::message(asked));
         });
     for (auto& thread : threads) thread.join();
+    disregard_other_clusters(out);
 }
 
 }  // namespace

@@ -56,7 +56,10 @@ Findings find_no_controller(const Symptoms& seen) {
 }
 
 Findings find_unknown_state(const Symptoms& seen) {
-    if (!seen.unread.empty()) return one_finding("the topics can't be read: " + seen.unread, "");
+    if (!seen.unread.empty())
+        return one_finding(
+            "the topics can't be read: " + seen.unread.substr(0, seen.unread.find('\n')),
+            "To see more: moldau topic list");
     if (!seen.is_stale) return {};
     return one_finding(
         "the current state of brokers and partitions is unknown",

@@ -75,6 +75,15 @@ def test_two_brokers_that_advertise_one_address(three: Cluster) -> None:
                "the metric names it too")
 
 
+def test_a_broker_that_advertises_the_address_of_another_cluster(three: Cluster, cluster: Cluster) -> None:
+    cluster.start()
+    three.start()
+    three.local("kill", 2)
+    three.local("start", 2, f"--set=advertised.listeners=PLAINTEXT://127.0.0.1:{cluster.port}")
+    wait_until(lambda: f"broker 2: 127.0.0.1:{cluster.port} belongs to another cluster"
+               in "".join(three.run("cluster", "status", "-o", "json").json["problems"]), "the status names the broker")
+
+
 def test_a_log_directory_that_is_emptied_under_its_broker_fails(three: Cluster) -> None:
     three.start()
     three("topic", "create", "t", "-p", 1, "-r", 3)
