@@ -53,6 +53,7 @@ class ReadAheadTest : public LogTest {
 };
 
 TEST_F(ReadAheadTest, CachedRecordsNeedNone) {
+    ASSERT_TRUE(log->read(5, log->end(), 1 << 20, true).ok());  // which opens the packed segments
     ReadAhead ahead(ReadAhead::Extent::records);
     log->plan_read(5, 1 << 20, ahead);
     EXPECT_TRUE(ahead.empty());

@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import pathlib
 import resource
 import shutil
 import socket
@@ -75,13 +76,15 @@ def test_two_brokers_that_advertise_one_address(three: Cluster) -> None:
                "the metric names it too")
 
 
-def test_a_broker_that_advertises_the_address_of_another_cluster(three: Cluster, cluster: Cluster) -> None:
-    cluster.start()
+def test_a_broker_that_advertises_the_address_of_another_cluster(three: Cluster, tmp_path: pathlib.Path) -> None:
     three.start()
-    three.local("kill", 2)
-    three.local("start", 2, f"--set=advertised.listeners=PLAINTEXT://127.0.0.1:{cluster.port}")
-    wait_until(lambda: f"broker 2: 127.0.0.1:{cluster.port} belongs to another cluster"
-               in "".join(three.run("cluster", "status", "-o", "json").json["problems"]), "the status names the broker")
+    with contextlib.closing(Cluster(tmp_path / "other")) as other:
+        other.start()
+        three.local("kill", 2)
+        three.local("start", 2, f"--set=advertised.listeners=PLAINTEXT://127.0.0.1:{other.port}")
+        problem = f"broker 2: 127.0.0.1:{other.port} belongs to another cluster"
+        wait_until(lambda: problem in "".join(three.run("cluster", "status", "-o", "json").json["problems"]),
+                   "the status names the broker")
 
 
 def test_a_log_directory_that_is_emptied_under_its_broker_fails(three: Cluster) -> None:
