@@ -15,7 +15,7 @@ base::Result<Connection*> broker_with_the_bucket(KafkaClient& client) {
     if (state.bucket_error.empty()) return client.any();
     ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
     for (const auto& other : metadata.brokers) {
-        const auto broker = client.broker(other.node_id);
+        auto broker = client.broker(other.node_id);
         const auto theirs = describe_backups(client, broker, false);
         if (theirs.ok() && theirs->bucket_error.empty()) return broker;
     }
