@@ -146,6 +146,7 @@ LogDir::Syncing::~Syncing() {
     auto longest = dir_.longest_sync_ms_.load(std::memory_order_relaxed);
     while (longest < ms && !dir_.longest_sync_ms_.compare_exchange_weak(longest, ms)) {
     }
+    dir_.last_sync_ms_.store(ms, std::memory_order_relaxed);
     if (since_ != nullptr) since_->store(0, std::memory_order_relaxed);
 }
 

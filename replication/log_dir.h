@@ -66,6 +66,8 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     /// The longest of the syncs that have ended since the last call, if any have. A mean would hide
     /// a disk that stalls, and completes many syncs between its stalls.
     std::optional<base::InstantMs> take_longest_sync_ms();
+    /// How long the sync took that has ended last.
+    base::InstantMs last_sync_ms() const { return last_sync_ms_.load(std::memory_order_relaxed); }
     /// When the oldest of the syncs began that are out now, on the monotonic clock: a disk that
     /// stalls shows by that. Nothing if none is.
     std::optional<base::InstantMs> oldest_sync() const;
@@ -148,6 +150,7 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     std::atomic<bool> cordoned_ = false;
     std::array<std::atomic<base::InstantMs>, kMostCounted> syncs_{};  // began then; 0: free
     std::atomic<base::InstantMs> longest_sync_ms_ = -1;               // -1: none has ended
+    std::atomic<base::InstantMs> last_sync_ms_ = 0;
     std::atomic<Speed> speed_ = Speed::normal;
     std::shared_ptr<io::LimitedPool> limited_syncs_;  // null: no limit
     const std::shared_ptr<io::LimitedPool> reads_;

@@ -33,23 +33,30 @@ class VolumeSync final : public SharedSync {
 
 class NewLogsSync final : public SharedSync {
   public:
-    explicit NewLogsSync(std::unique_ptr<io::Volume> volume) : volume_(std::move(volume)) {}
+    NewLogsSync(std::unique_ptr<io::Volume> volume, base::Function<int64_t() const> last_sync_ms)
+        : volume_(std::move(volume)), last_sync_ms_(std::move(last_sync_ms)) {}
 
     bool accepts(const Sync& sync) const override {
-        return sync.store_ != nullptr && volume_.accepts(sync);
+        const bool is_new = sync.store_ != nullptr;
+        const bool has_rolled = !sync.directories_.empty();
+        return (is_new || (has_rolled && is_disk_slow())) && volume_.accepts(sync);
     }
     base::Status run(std::span<Sync> syncs) override {
-        return syncs.size() >= min_logs_for_syncfs ? volume_.run(syncs) : Sync::run_all(syncs);
+        const bool uses_syncfs = syncs.size() >= min_logs_for_syncfs || is_disk_slow();
+        return uses_syncfs ? volume_.run(syncs) : Sync::run_all(syncs);
     }
 
   private:
+    bool is_disk_slow() const { return last_sync_ms_() >= slow_sync_ms; }
+
     VolumeSync volume_;
+    const base::Function<int64_t() const> last_sync_ms_;
 };
 
-base::Result<std::unique_ptr<SharedSync>> sync_new_logs(io::Disk& disk,
-                                                        const std::string& directory) {
+base::Result<std::unique_ptr<SharedSync>> sync_new_logs(
+    io::Disk& disk, const std::string& directory, base::Function<int64_t() const> last_sync_ms) {
     ASSIGN_OR_RETURN(auto volume, disk.volume(directory));
-    return std::make_unique<NewLogsSync>(std::move(volume));
+    return std::make_unique<NewLogsSync>(std::move(volume), std::move(last_sync_ms));
 }
 
 base::Result<std::unique_ptr<SharedSync>> sync_by_volume(io::Disk& disk,

@@ -21,6 +21,18 @@ class SharedSyncTest : public LogTest {
         log->synced(*taken, outcome);
         return outcome;
     }
+    void expect_after_power_losses(base::Offset end) {
+        log.reset();
+        const auto before = std::move(disk);
+        const auto rows = std::move(store);
+        for (uint64_t seed = 0; seed < 20; ++seed) {
+            log.reset();
+            disk = before->after_power_loss(seed);
+            store = rows->after_power_loss(seed);
+            open();
+            EXPECT_EQ(log->end(), end) << seed;
+        }
+    }
 
     std::unique_ptr<SharedSync> shared_sync;
 };
@@ -30,16 +42,28 @@ TEST_F(SharedSyncTest, AVolumeSyncKeepsANewLogThroughAPowerLoss) {
     ASSERT_TRUE(share_sync().ok());
     EXPECT_EQ(log->synced(), 5);
     EXPECT_EQ(disk->count(io::MemoryDisk::Operation::sync), 0u);
-    log.reset();
-    const auto before = std::move(disk);
-    const auto rows = std::move(store);
-    for (uint64_t seed = 0; seed < 20; ++seed) {
-        log.reset();
-        disk = before->after_power_loss(seed);
-        store = rows->after_power_loss(seed);
-        open();
-        EXPECT_EQ(log->end(), 5) << seed;
+    expect_after_power_losses(5);
+}
+
+TEST_F(SharedSyncTest, ASlowDiskSyncsAllRollsInOneCall) {
+    int64_t last_sync_ms = 0;
+    shared_sync = *sync_new_logs(*disk, "data", [&last_sync_ms] { return last_sync_ms; });
+    append_many(1);
+    ASSERT_TRUE(share_sync().ok());
+    for (int i = 0; i < 3; ++i) {
+        ASSERT_TRUE(log->roll(now).ok());
+        append_many(1);
     }
+    auto taken = log->take_sync();
+    EXPECT_FALSE(shared_sync->accepts(*taken)) << "a quick disk syncs a log's own files";
+
+    last_sync_ms = slow_sync_ms;
+    ASSERT_TRUE(shared_sync->accepts(*taken));
+    const auto syncs_before = disk->count(io::MemoryDisk::Operation::sync);
+    log->synced(*taken, shared_sync->run({&*taken, 1}));
+    EXPECT_EQ(disk->count(io::MemoryDisk::Operation::sync), syncs_before);
+    EXPECT_EQ(disk->count(io::MemoryDisk::Operation::sync_volume), 1u);
+    expect_after_power_losses(4);
 }
 
 /// The parameter is the number of logs.
@@ -57,7 +81,7 @@ class NewLogsSyncTest : public LogTest, public testing::WithParamInterface<size_
     }
     /// Appends a record to each log, and syncs them as one group.
     void append_and_sync() {
-        const auto shared_sync = *sync_new_logs(*disk, "data");
+        const auto shared_sync = *sync_new_logs(*disk, "data", [] { return 0; });
         const auto logs = open_all();
         std::vector<Sync> syncs;
         for (const auto& one : logs) {
