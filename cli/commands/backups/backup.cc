@@ -14,6 +14,17 @@
 namespace cli {
 namespace {
 
+base::Status require_complete(const kafka::BackupSummary& backup) {
+    if (backup.incomplete_partitions == 0) return base::ok();
+    return with_exit_code(
+        Exit::unmet,
+        base::precondition("the backup is incomplete in " +
+                           counted(backup.incomplete_partitions, "partition") + ", such as " +
+                           backup.first_gap +
+                           "\nIt can be restored with these gaps. Repair the partitions, or "
+                           "list their topics in backup.topics.exclude."));
+}
+
 struct BackupCreate {
     Common common;
     bool full = false;
@@ -30,14 +41,7 @@ struct BackupCreate {
                 absl::StrCat("backup ", done.finished_backup,
                              " is complete, but is not listed: ", done.list_error));
         print(*found);
-        if (found->incomplete_partitions == 0) return base::ok();
-        return with_exit_code(
-            Exit::unmet,
-            base::precondition("the backup is incomplete in " +
-                               counted(found->incomplete_partitions, "partition") + ", such as " +
-                               found->first_gap +
-                               "\nIt can be restored with these gaps. Repair the partitions, or "
-                               "list their topics in backup.topics.exclude."));
+        return require_complete(*found);
     }
 
     /// A run sees only that the bucket is unclaimed, not why the claim has failed.
@@ -158,7 +162,7 @@ struct BackupVerify {
                             bytes_text(summary.bytes).c_str());
         }
         for (const std::string& warning : incomplete_warnings(manifest)) print_warning(warning);
-        if (result.problems.empty()) return base::ok();
+        if (result.problems.empty()) return require_complete(summary);
         return with_exit_code(
             Exit::unmet,
             base::data_loss(absl::StrCat(
@@ -189,7 +193,8 @@ void add_backup(CLI::App& app, Chosen& chosen) {
 
     auto [verify, verify_options] = add_command<BackupVerify>(
         *group, chosen, "verify",
-        "Download and check all objects of a backup; exit code 3 if one is bad");
+        "Download and check all objects of a backup; exit code 3 if one is bad, or if the "
+        "backup is incomplete");
     verify->add_option("BACKUP", verify_options->choice.backup, "An id, a time, or latest");
     add_bucket_options(*verify, verify_options->choice);
     add_format_option(*verify, verify_options->common);

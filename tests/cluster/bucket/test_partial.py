@@ -43,6 +43,8 @@ def test_an_offline_partition_is_named_and_the_backup_is_not_good(tmp_path, stor
         assert moldau(*status, "-o", "json").json["last_backup_ms"] == good["time_ms"]
 
         site.destroy()
+        assert "incomplete in 1 partition" in site.offline("backup", "verify", code=UNMET).err
+        site.offline("backup", "verify", good["id"])
         assert "incomplete in scratch-0" in site.offline("restore", "node", "--dry-run").err
         site.restore()
         assert site.consume("orders") == OLD + NEW
