@@ -142,12 +142,24 @@ LogDir::Syncing::Syncing(LogDir& dir)
 }
 
 LogDir::Syncing::~Syncing() {
-    const auto ms = std::max<base::InstantMs>(io::monotonic_clock() - began_, 0);
+    const auto now = io::monotonic_clock();
+    const auto ms = std::max<base::InstantMs>(now - began_, 0);
     auto longest = dir_.longest_sync_ms_.load(std::memory_order_relaxed);
     while (longest < ms && !dir_.longest_sync_ms_.compare_exchange_weak(longest, ms)) {
     }
-    dir_.last_sync_ms_.store(ms, std::memory_order_relaxed);
+    dir_.record_sync(ms, now);
     if (since_ != nullptr) since_->store(0, std::memory_order_relaxed);
+}
+
+void LogDir::record_sync(base::InstantMs ms, base::InstantMs now) {
+    const bool is_slow = ms >= kSlowSyncMs;
+    if (is_slow != has_slow_syncs())
+        slow_since_.store(is_slow ? now : -1, std::memory_order_relaxed);
+}
+
+bool LogDir::postpones_retention(base::InstantMs now) const {
+    const auto since = slow_since_.load(std::memory_order_relaxed);
+    return since >= 0 && now - since < kMaxRetentionDelayMs && !full();
 }
 
 std::optional<base::InstantMs> LogDir::take_longest_sync_ms() {

@@ -66,8 +66,14 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     /// The longest of the syncs that have ended since the last call, if any have. A mean would hide
     /// a disk that stalls, and completes many syncs between its stalls.
     std::optional<base::InstantMs> take_longest_sync_ms();
-    /// How long the sync took that has ended last.
-    base::InstantMs last_sync_ms() const { return last_sync_ms_.load(std::memory_order_relaxed); }
+    /// Whether the sync that has ended last took kSlowSyncMs, whatever other brokers need.
+    static constexpr base::InstantMs kSlowSyncMs = 400;
+    bool has_slow_syncs() const { return slow_since_.load(std::memory_order_relaxed) >= 0; }
+    void record_sync(base::InstantMs ms, base::InstantMs now);
+    /// To delete segments, a shard waits for three syncs. On a slow disk that would make the broker
+    /// unresponsive, so retention waits, unless the disk is full or stays slow for too long.
+    static constexpr base::InstantMs kMaxRetentionDelayMs = 900'000;
+    bool postpones_retention(base::InstantMs now) const;
     /// When the oldest of the syncs began that are out now, on the monotonic clock: a disk that
     /// stalls shows by that. Nothing if none is.
     std::optional<base::InstantMs> oldest_sync() const;
@@ -150,7 +156,7 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     std::atomic<bool> cordoned_ = false;
     std::array<std::atomic<base::InstantMs>, kMostCounted> syncs_{};  // began then; 0: free
     std::atomic<base::InstantMs> longest_sync_ms_ = -1;               // -1: none has ended
-    std::atomic<base::InstantMs> last_sync_ms_ = 0;
+    std::atomic<base::InstantMs> slow_since_ = -1;                    // -1: the last sync was quick
     std::atomic<Speed> speed_ = Speed::normal;
     std::shared_ptr<io::LimitedPool> limited_syncs_;  // null: no limit
     const std::shared_ptr<io::LimitedPool> reads_;

@@ -41,6 +41,15 @@ TEST_F(LogDirTest, WhatIsTakenCountsBeforeTheDiskIsAskedAgain) {
     EXPECT_FALSE(dir->take(1, 1));
 }
 
+TEST_F(LogDirTest, AFullDiskDoesNotPostponeRetention) {
+    dir->record_sync(LogDir::kSlowSyncMs, 0);
+    EXPECT_TRUE(dir->postpones_retention(1));
+    fill(700);
+    dir->recheck(10'000);
+    shards.settle();
+    EXPECT_FALSE(dir->postpones_retention(1));
+}
+
 TEST_F(LogDirTest, TellsOfTheOldestSyncThatIsOut) {
     EXPECT_FALSE(dir->oldest_sync());
     const auto before = io::monotonic_clock();

@@ -166,6 +166,31 @@ TEST_F(PartitionTest, InAFencedDirectoryNothingIsWrittenAndAllCanBeRead) {
     EXPECT_EQ(partition->log().end(), 1);
 }
 
+TEST_F(PartitionTest, RetentionWaitsForASlowDiskButNotForever) {
+    dir = std::make_shared<LogDir>(shards, disk, "/data", 0);
+    reopen({}, 1);
+    const auto start_after_retention = [this] {
+        partition->apply_retention(io::wall_clock() + 2 * config.retention_ms);
+        return partition->log().start();
+    };
+    const auto append_with_slow_sync = [this] {
+        append("", 1);
+        shards.settle();
+        dir->record_sync(LogDir::kSlowSyncMs, shards.at(0).now());
+    };
+    append_with_slow_sync();
+    EXPECT_EQ(start_after_retention(), 0);
+    dir->record_sync(LogDir::kSlowSyncMs - 1, shards.at(0).now());
+    EXPECT_EQ(start_after_retention(), 1);
+
+    append_with_slow_sync();
+    shards.pass(std::chrono::milliseconds(LogDir::kMaxRetentionDelayMs - 1));
+    dir->record_sync(LogDir::kSlowSyncMs, shards.at(0).now());
+    EXPECT_EQ(start_after_retention(), 1);
+    shards.pass(std::chrono::milliseconds(1));
+    EXPECT_EQ(start_after_retention(), 2);
+}
+
 TEST_F(PartitionTest, ASyncThatFindsNoDescriptorIsTriedAgain) {
     disk.take_descriptors();
     append("refused", 1);

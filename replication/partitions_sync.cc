@@ -115,8 +115,8 @@ base::Result<Partitions::Syncs> Partitions::open_syncs(size_t log_dir) {
         ASSIGN_OR_RETURN(shared_sync, storage::sync_by_volume(disk, path));
     }
     if (method == storage::SyncMethod::journal) {
-        auto last_sync_ms = [dir = shared_[log_dir]] { return dir->last_sync_ms(); };
-        ASSIGN_OR_RETURN(auto new_logs, storage::sync_new_logs(disk, path, last_sync_ms));
+        auto is_slow = [dir = shared_[log_dir]] { return dir->has_slow_syncs(); };
+        ASSIGN_OR_RETURN(auto new_logs, storage::sync_new_logs(disk, path, is_slow));
         out.new_logs = std::make_shared<SyncQueue>(shards_, shared_[log_dir], std::move(new_logs));
     }
     if (shared_sync)

@@ -33,30 +33,29 @@ class VolumeSync final : public SharedSync {
 
 class NewLogsSync final : public SharedSync {
   public:
-    NewLogsSync(std::unique_ptr<io::Volume> volume, base::Function<int64_t() const> last_sync_ms)
-        : volume_(std::move(volume)), last_sync_ms_(std::move(last_sync_ms)) {}
+    NewLogsSync(std::unique_ptr<io::Volume> volume, base::Function<bool() const> is_disk_slow)
+        : volume_(std::move(volume)), is_disk_slow_(std::move(is_disk_slow)) {}
 
     bool accepts(const Sync& sync) const override {
         const bool is_new = sync.store_ != nullptr;
         const bool has_rolled = !sync.directories_.empty();
-        return (is_new || (has_rolled && is_disk_slow())) && volume_.accepts(sync);
+        return (is_new || (has_rolled && is_disk_slow_())) && volume_.accepts(sync);
     }
     base::Status run(std::span<Sync> syncs) override {
-        const bool uses_syncfs = syncs.size() >= min_logs_for_syncfs || is_disk_slow();
+        const bool uses_syncfs = syncs.size() >= min_logs_for_syncfs || is_disk_slow_();
         return uses_syncfs ? volume_.run(syncs) : Sync::run_all(syncs);
     }
 
   private:
-    bool is_disk_slow() const { return last_sync_ms_() >= slow_sync_ms; }
-
     VolumeSync volume_;
-    const base::Function<int64_t() const> last_sync_ms_;
+    const base::Function<bool() const> is_disk_slow_;
 };
 
-base::Result<std::unique_ptr<SharedSync>> sync_new_logs(
-    io::Disk& disk, const std::string& directory, base::Function<int64_t() const> last_sync_ms) {
+base::Result<std::unique_ptr<SharedSync>> sync_new_logs(io::Disk& disk,
+                                                        const std::string& directory,
+                                                        base::Function<bool() const> is_disk_slow) {
     ASSIGN_OR_RETURN(auto volume, disk.volume(directory));
-    return std::make_unique<NewLogsSync>(std::move(volume), std::move(last_sync_ms));
+    return std::make_unique<NewLogsSync>(std::move(volume), std::move(is_disk_slow));
 }
 
 base::Result<std::unique_ptr<SharedSync>> sync_by_volume(io::Disk& disk,

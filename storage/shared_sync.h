@@ -82,12 +82,12 @@ base::Result<std::unique_ptr<SharedSync>> sync_by_volume(io::Disk& disk,
 /// A SharedSync for the first sync of each log, which also covers its directory and its row. Uses
 /// syncfs from `min_logs_for_syncfs` on, as that also waits for unrelated data.
 ///
-/// If the disk's last sync took `slow_sync_ms`, it always uses syncfs, and also accepts the sync
-/// after a roll. That needs four calls in a row, and two more for each further roll meanwhile.
-/// `last_sync_ms` is called on any thread.
+/// While the disk is slow, it always uses syncfs, and also accepts the sync after a roll. That
+/// needs four calls in a row, and two more for each further roll meanwhile. `is_disk_slow` is
+/// called on any thread.
 inline constexpr size_t min_logs_for_syncfs = 16;
-inline constexpr int64_t slow_sync_ms = 400;
-base::Result<std::unique_ptr<SharedSync>> sync_new_logs(
-    io::Disk& disk, const std::string& directory, base::Function<int64_t() const> last_sync_ms);
+base::Result<std::unique_ptr<SharedSync>> sync_new_logs(io::Disk& disk,
+                                                        const std::string& directory,
+                                                        base::Function<bool() const> is_disk_slow);
 
 }  // namespace storage

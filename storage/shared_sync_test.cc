@@ -46,8 +46,8 @@ TEST_F(SharedSyncTest, AVolumeSyncKeepsANewLogThroughAPowerLoss) {
 }
 
 TEST_F(SharedSyncTest, ASlowDiskSyncsAllRollsInOneCall) {
-    int64_t last_sync_ms = 0;
-    shared_sync = *sync_new_logs(*disk, "data", [&last_sync_ms] { return last_sync_ms; });
+    bool is_slow = false;
+    shared_sync = *sync_new_logs(*disk, "data", [&is_slow] { return is_slow; });
     append_many(1);
     ASSERT_TRUE(share_sync().ok());
     for (int i = 0; i < 3; ++i) {
@@ -57,7 +57,7 @@ TEST_F(SharedSyncTest, ASlowDiskSyncsAllRollsInOneCall) {
     auto taken = log->take_sync();
     EXPECT_FALSE(shared_sync->accepts(*taken)) << "a quick disk syncs a log's own files";
 
-    last_sync_ms = slow_sync_ms;
+    is_slow = true;
     ASSERT_TRUE(shared_sync->accepts(*taken));
     const auto syncs_before = disk->count(io::MemoryDisk::Operation::sync);
     log->synced(*taken, shared_sync->run({&*taken, 1}));
@@ -81,7 +81,7 @@ class NewLogsSyncTest : public LogTest, public testing::WithParamInterface<size_
     }
     /// Appends a record to each log, and syncs them as one group.
     void append_and_sync() {
-        const auto shared_sync = *sync_new_logs(*disk, "data", [] { return 0; });
+        const auto shared_sync = *sync_new_logs(*disk, "data", [] { return false; });
         const auto logs = open_all();
         std::vector<Sync> syncs;
         for (const auto& one : logs) {
