@@ -145,10 +145,11 @@ Cleaning::ScanResult Cleaning::scan_shard(io::Shard& shard, const Delays& delays
         Partition* partition = partitions_.fenced(dir) ? nullptr : find_healthy(id);
         if (partition == nullptr) continue;
         storage::Log& log = partition->log();
+        const bool is_postponed = partitions_.log_dir(dir).postpones_retention(shard.now());
         // No pass is running, which could need the entries that settling removes.
         const auto all = partition->replica().compacted();
         const auto purged = log.compaction().purged();
-        if (all >= 0 &&
+        if (all >= 0 && !is_postponed &&
             (!log.compaction().settle(all, now).ok() || log.compaction().purged() != purged))
             partition->log_compacted();
         const auto dirty = log.compaction().find_dirty(partition->high_watermark(), now);
@@ -156,7 +157,7 @@ Cleaning::ScanResult Cleaning::scan_shard(io::Shard& shard, const Delays& delays
         const bool failed = wait != delays.end() && wait->second.failed;  // already counted
         if (dirty.dirty_bytes > 0 && log.repair().last_damaged() && !failed) ++out.damaged;
         out.max_ratio = std::max(out.max_ratio, dirty.ratio());
-        if (dirty.due && wait == delays.end())
+        if (dirty.due && !is_postponed && wait == delays.end())
             out.add({.best = id, .log_dir = dir, .best_ratio = dirty.ratio()});
     }
     return out;

@@ -45,7 +45,7 @@ TEST_F(LogDirTest, AFullDiskDoesNotPostponeRetention) {
     dir->record_sync(LogDir::kSlowSyncMs, 0);
     EXPECT_TRUE(dir->postpones_retention(1));
     fill(700);
-    dir->recheck(10'000);
+    EXPECT_FALSE(dir->take(1000, 10'000));
     shards.settle();
     EXPECT_FALSE(dir->postpones_retention(1));
 }
