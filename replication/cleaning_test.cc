@@ -157,6 +157,17 @@ TEST_F(CleaningTest, RetentionAndCompactionTakeTurns) {
     EXPECT_EQ(partition().log().start(), 6) << "retention has not waited for its next check";
 }
 
+TEST_F(CleaningTest, WaitsForASlowDisk) {
+    append(kId, 7);
+    partitions.log_dir(0).record_sync(LogDir::kSlowSyncMs, shards.at(0).now());
+    clean();
+    pass(milliseconds(30'000));
+    EXPECT_EQ(cleaned(), 0);
+    partitions.log_dir(0).record_sync(1, shards.at(0).now());
+    pass(milliseconds(30'000));
+    EXPECT_EQ(cleaned(), 6);
+}
+
 TEST_F(CleaningTest, RetentionResumesAfterAnAbandonedPass) {
     append(kId, 7);
     clean({.bytes_per_s = 100});

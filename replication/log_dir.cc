@@ -157,9 +157,9 @@ void LogDir::record_sync(base::InstantMs ms, base::InstantMs now) {
         slow_since_.store(is_slow ? now : -1, std::memory_order_relaxed);
 }
 
-bool LogDir::postpones_retention(base::InstantMs now) const {
+bool LogDir::postpones_cleanup(base::InstantMs now) const {
     const auto since = slow_since_.load(std::memory_order_relaxed);
-    return since >= 0 && now - since < kMaxRetentionDelayMs && !full();
+    return since >= 0 && now - since < kMaxCleanupDelayMs && !full();
 }
 
 std::optional<base::InstantMs> LogDir::take_longest_sync_ms() {

@@ -70,10 +70,10 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     static constexpr base::InstantMs kSlowSyncMs = 400;
     bool has_slow_syncs() const { return slow_since_.load(std::memory_order_relaxed) >= 0; }
     void record_sync(base::InstantMs ms, base::InstantMs now);
-    /// To delete segments, a shard waits for three syncs. On a slow disk that would make the broker
-    /// unresponsive, so retention waits, unless the disk is full or stays slow for too long.
-    static constexpr base::InstantMs kMaxRetentionDelayMs = 900'000;
-    bool postpones_retention(base::InstantMs now) const;
+    /// Retention and compaction make a shard wait for syncs, which on a slow disk would leave the
+    /// broker unresponsive. So they wait, unless the disk is full or stays slow for too long.
+    static constexpr base::InstantMs kMaxCleanupDelayMs = 900'000;
+    bool postpones_cleanup(base::InstantMs now) const;
     /// When the oldest of the syncs began that are out now, on the monotonic clock: a disk that
     /// stalls shows by that. Nothing if none is.
     std::optional<base::InstantMs> oldest_sync() const;

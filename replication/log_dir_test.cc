@@ -41,13 +41,13 @@ TEST_F(LogDirTest, WhatIsTakenCountsBeforeTheDiskIsAskedAgain) {
     EXPECT_FALSE(dir->take(1, 1));
 }
 
-TEST_F(LogDirTest, AFullDiskDoesNotPostponeRetention) {
+TEST_F(LogDirTest, AFullDiskDoesNotPostponeCleanup) {
     dir->record_sync(LogDir::kSlowSyncMs, 0);
-    EXPECT_TRUE(dir->postpones_retention(1));
+    EXPECT_TRUE(dir->postpones_cleanup(1));
     fill(700);
     EXPECT_FALSE(dir->take(1000, 10'000));
     shards.settle();
-    EXPECT_FALSE(dir->postpones_retention(1));
+    EXPECT_FALSE(dir->postpones_cleanup(1));
 }
 
 TEST_F(LogDirTest, TellsOfTheOldestSyncThatIsOut) {

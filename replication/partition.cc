@@ -398,9 +398,7 @@ void Partition::note(const base::Status& status) {
 /// stalled one it may block the shard.
 bool Partition::writable() const { return health().ok() && (!dir_ || dir_->usable()); }
 
-bool Partition::postpones_retention() const {
-    return dir_ && dir_->postpones_retention(shard_.now());
-}
+bool Partition::postpones_cleanup() const { return dir_ && dir_->postpones_cleanup(shard_.now()); }
 
 void Partition::note_maintenance(const base::Status& status) {
     if (dir_ && absl::IsResourceExhausted(status)) dir_->tell_refused(status);
@@ -414,7 +412,7 @@ void Partition::maintain(base::TimestampMs now) {
     retention_awaits_ = -1;
     if (dir_ && dir_->full()) free_space(now);
     if (!writable()) return;
-    if (!retention_paused_ && !postpones_retention())
+    if (!retention_paused_ && !postpones_cleanup())
         note_maintenance(log_->remove_deleted(high_watermark(), now).status());
     if (!writable()) return;
     note_maintenance(log_->maintain(now));
@@ -445,7 +443,7 @@ void Partition::apply_retention(base::TimestampMs now) {
     CHECK(shard_.here());
     // A copy's segments end elsewhere than the source's, and could expire while those don't.
     const bool suspended = retention_paused_ || copy_.follows_source_start();
-    if (!writable() || postpones_retention() || (suspended && !(dir_ && dir_->full()))) return;
+    if (!writable() || postpones_cleanup() || (suspended && !(dir_ && dir_->full()))) return;
     const Offset start = log_->start();
     const Offset limit = tier_.retention_limit(options_.has_local_retention);
     // Retention removes only committed records, and of a tiered partition only uploaded ones.

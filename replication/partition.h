@@ -255,7 +255,7 @@ class Partition {
     void note(const base::Status&);
     /// Whether its log may be written to.
     bool writable() const;
-    bool postpones_retention() const;
+    bool postpones_cleanup() const;
     void note_maintenance(const base::Status&);
     void checkpoint(base::TimestampMs now);
     void free_space(base::TimestampMs now);

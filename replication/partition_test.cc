@@ -184,7 +184,7 @@ TEST_F(PartitionTest, RetentionWaitsForASlowDiskButNotForever) {
     EXPECT_EQ(start_after_retention(), 1);
 
     append_with_slow_sync();
-    shards.pass(std::chrono::milliseconds(LogDir::kMaxRetentionDelayMs - 1));
+    shards.pass(std::chrono::milliseconds(LogDir::kMaxCleanupDelayMs - 1));
     dir->record_sync(LogDir::kSlowSyncMs, shards.at(0).now());
     EXPECT_EQ(start_after_retention(), 1);
     shards.pass(std::chrono::milliseconds(1));
