@@ -5,7 +5,7 @@ moldau_library(backup
     DEPS base identity kafka metadata proto_backup records registry_core storage tiering absl::strings)
 
 moldau_test(backup_test
-    SOURCES cut_test.cc format_test.cc writer_test.cc sim/model_cluster.cc
+    SOURCES cut_test.cc format_test.cc open_transactions_test.cc writer_test.cc sim/model_cluster.cc
     DEPS backup sim_tests
     THREADS)
 

@@ -25,11 +25,14 @@ void OpenTransactions::end(base::ProducerId producer, base::Offset offset, bool 
     ending.set_is_aborted(is_aborted);
 }
 
-void OpenTransactions::add(const kafka::BatchView& batch) {
+void OpenTransactions::add(const kafka::BatchView& batch, const Partition& copy) {
     epoch_ = batch.leader_epoch();
+    const Outcome* outcome = find_outcome(copy, batch.last_offset());
     if (const auto marker = kafka::parse_marker(batch))
         end(batch.producer_id(), batch.last_offset(), !marker->committed);
-    if (batch.control()) last_offsets_.erase(batch.producer_id());
+    else if (outcome != nullptr)
+        end(batch.producer_id(), batch.last_offset(), outcome->is_aborted());
+    if (batch.control() || outcome != nullptr) last_offsets_.erase(batch.producer_id());
     else if (batch.transactional()) last_offsets_[batch.producer_id()] = batch.last_offset();
 }
 

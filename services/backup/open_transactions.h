@@ -23,7 +23,9 @@ class OpenTransactions {
     explicit OpenTransactions(const Partition& copy);
 
     bool begins_epoch(const kafka::BatchView& next) const { return next.leader_epoch() != epoch_; }
-    void add(const kafka::BatchView&);
+    /// The copy already has an outcome for a batch that is copied again after small chunks were
+    /// dropped.
+    void add(const kafka::BatchView&, const Partition& copy);
     /// Also begins the next chunk.
     void write_to(Chunk&);
     /// Ends those whose last batch lies below `local_start`, and adds their outcomes to the copy.

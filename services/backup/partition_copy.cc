@@ -201,7 +201,7 @@ class PartitionCopier {
     base::Status add(const kafka::BatchView& batch) {
         if (batch.next_offset() > ends_.end) return corrupt();
         if (open_.begins_epoch(batch)) RETURN_IF_ERROR(resolve_tiered());
-        open_.add(batch);
+        open_.add(batch, copy_);
         if (buffer_.empty()) chunk_.set_first(batch.base_offset());
         buffer_.insert(buffer_.end(), batch.bytes().begin(), batch.bytes().end());
         chunk_.set_max_timestamp(std::max(
