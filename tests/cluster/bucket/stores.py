@@ -156,4 +156,5 @@ class SeaweedFs(S3Server):
     def command(self):
         return [program("weed"), "server", f"-dir={self.path}", "-ip=127.0.0.1", "-master.telemetry=false", "-s3",
                 f"-s3.port={self.port}", f"-master.port={self.port + 1}", f"-volume.port={self.port + 2}",
-                f"-filer.port={self.port + 3}", "-master.volumeSizeLimitMB=256", "-volume.max=100"]
+                f"-filer.port={self.port + 3}", "-s3.port.iceberg=0", "-master.volumeSizeLimitMB=256",
+                "-volume.max=100"]
