@@ -1,54 +1,109 @@
 #include "services/backup/topic_draft.h"
 
-#include <utility>
+#include <google/protobuf/io/coded_stream.h>
 
-#include "common/security/identity/crypto.h"
+#include <utility>
 
 namespace backup {
 
 namespace {
 
-std::string digest_of(base::View index) {
-    return identity::digest(identity::Hash::sha256, base::as_text(index));
+using google::protobuf::io::CodedInputStream;
+using google::protobuf::io::CodedOutputStream;
+
+constexpr uint32_t kLengthDelimited = 2;
+constexpr uint32_t kPartitionTag =
+    uint32_t{TopicIndex::kPartitionsFieldNumber} << 3U | kLengthDelimited;
+
+/// Splits a serialized TopicIndex. Returns nothing if it is malformed.
+std::vector<std::string> split_index(base::View index) {
+    CodedInputStream in(reinterpret_cast<const uint8_t*>(index.data()),
+                        static_cast<int>(index.size()));
+    std::vector<std::string> partitions;
+    while (!in.ExpectAtEnd()) {
+        int size = 0;
+        if (in.ReadTag() != kPartitionTag || !in.ReadVarintSizeAsInt(&size) ||
+            !in.ReadString(&partitions.emplace_back(), size))
+            return {};
+    }
+    return partitions;
+}
+
+base::Bytes join_index(const std::vector<std::string>& partitions) {
+    size_t size = 0;
+    for (const std::string& one : partitions)
+        size += CodedOutputStream::VarintSize32(kPartitionTag) +
+                CodedOutputStream::VarintSize64(one.size()) + one.size();
+    base::Bytes index(size);
+    auto* at = reinterpret_cast<uint8_t*>(index.data());
+    for (const std::string& one : partitions)
+        at = CodedOutputStream::WriteStringWithSizeToArray(
+            one, CodedOutputStream::WriteTagToArray(kPartitionTag, at));
+    return index;
 }
 
 }  // namespace
 
-void TopicDraft::begin(int32_t partitions) { partitions_ = unfinished_ = partitions; }
-
-base::Result<Partition*> TopicDraft::open(Objects& objects, base::PartitionIndex partition) {
-    const std::lock_guard lock(mutex_);
-    if (!index_) {
-        auto stored = entry_.has_index() ? read_index(objects, entry_) : base::not_found("");
-        if (!stored.ok() && !is_unreadable(stored.status())) return stored.status();
-        digest_ = stored.ok() ? digest_of(serialize(*stored)) : "";
-        index_ = std::move(stored).value_or(TopicIndex());
-    }
-    while (index_->partitions_size() < partitions_) index_->add_partitions();
-    return index_->mutable_partitions(partition);
-}
-
-base::Status TopicDraft::finish(int64_t backup_id, const Upload& upload) {
-    const std::lock_guard lock(mutex_);
-    if (--unfinished_ > 0 || !index_) return base::ok();
-    if (base::Bytes bytes = serialize(*index_); digest_of(bytes) != digest_) {
-        ASSIGN_OR_RETURN(*entry_.mutable_index(), upload(std::move(bytes)));
-    }
-    entry_.set_partitions(index_->partitions_size());
+void TopicDraft::begin(int32_t partitions) {
+    partitions_ = unfinished_ = partitions;
     entry_.set_bytes(0);
     entry_.set_chunks(0);
     new_names_.clear();
-    const auto add_if_new = [this, prefix = data_name_prefix(backup_id)](const Object& object) {
-        if (object.name().starts_with(prefix)) new_names_.push_back(object.name());
-    };
-    add_if_new(entry_.index());
-    for (const Partition& p : index_->partitions()) {
-        entry_.set_bytes(entry_.bytes() + stored_bytes(p, p.start(), p.end()));
-        entry_.set_chunks(entry_.chunks() + static_cast<uint64_t>(p.chunks_size()));
-        for (const Chunk& chunk : p.chunks()) add_if_new(chunk.object());
+}
+
+base::Status TopicDraft::load(Objects& objects) {
+    const auto stored =
+        entry_.has_index() ? read_object(objects, entry_.index()) : base::not_found("");
+    if (!stored.ok() && !is_unreadable(stored.status())) return stored.status();
+    index_ = Index();
+    if (stored.ok()) index_->partitions = split_index(*stored);
+    if (std::ssize(index_->partitions) != entry_.partitions()) index_->partitions.clear();
+    return base::ok();
+}
+
+base::Result<Partition*> TopicDraft::open(Objects& objects, base::PartitionIndex partition) {
+    const std::lock_guard lock(mutex_);
+    if (!index_) RETURN_IF_ERROR(load(objects));
+    if (std::ssize(index_->partitions) < partitions_) {
+        index_->partitions.resize(static_cast<size_t>(partitions_));
+        index_->has_changed = true;
     }
+    // An attempt that has failed leaves its partitions open, with what it has copied.
+    const auto [found, is_new] = index_->open.try_emplace(partition);
+    Partition& copy = found->second;
+    if (is_new && !copy.ParseFromString(index_->partitions[static_cast<size_t>(partition)]))
+        copy.Clear();
+    return &copy;
+}
+
+base::Status TopicDraft::finish(base::PartitionIndex partition, int64_t backup_id,
+                                const Upload& upload) {
+    const std::lock_guard lock(mutex_);
+    const auto copy = index_->open.extract(partition);
+    count(copy.mapped(), backup_id);
+    std::string& stored = index_->partitions[static_cast<size_t>(partition)];
+    if (const std::string bytes = copy.mapped().SerializeAsString(); bytes != stored) {
+        stored = bytes;
+        index_->has_changed = true;
+    }
+    if (--unfinished_ > 0) return base::ok();
+    if (index_->has_changed) {
+        ASSIGN_OR_RETURN(*entry_.mutable_index(), upload(join_index(index_->partitions)));
+    }
+    entry_.set_partitions(static_cast<int32_t>(index_->partitions.size()));
+    add_if_new(entry_.index(), backup_id);
     index_.reset();
     return base::ok();
+}
+
+void TopicDraft::count(const Partition& copy, int64_t backup_id) {
+    entry_.set_bytes(entry_.bytes() + stored_bytes(copy, copy.start(), copy.end()));
+    entry_.set_chunks(entry_.chunks() + static_cast<uint64_t>(copy.chunks_size()));
+    for (const Chunk& chunk : copy.chunks()) add_if_new(chunk.object(), backup_id);
+}
+
+void TopicDraft::add_if_new(const Object& object, int64_t backup_id) {
+    if (object.name().starts_with(data_name_prefix(backup_id))) new_names_.push_back(object.name());
 }
 
 }  // namespace backup

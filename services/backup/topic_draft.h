@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -10,8 +11,8 @@
 
 namespace backup {
 
-/// One topic of the next backup. Its index is in memory only while its partitions are copied.
-/// Thread-safe.
+/// One topic of the next backup. Its index is in memory only while its partitions are copied, and
+/// only those that are being copied are parsed. Thread-safe.
 class TopicDraft {
   public:
     using Upload = std::function<base::Result<Object>(base::Bytes)>;
@@ -24,7 +25,7 @@ class TopicDraft {
     /// can't be read, all are empty.
     base::Result<Partition*> open(Objects&, base::PartitionIndex);
     /// After the last partition, writes the index unless it is unchanged.
-    base::Status finish(int64_t backup_id, const Upload&);
+    base::Status finish(base::PartitionIndex, int64_t backup_id, const Upload&);
 
     // Once all partitions are finished.
     const Manifest::Topic& entry() const { return entry_; }
@@ -32,10 +33,19 @@ class TopicDraft {
     const std::vector<std::string>& new_names() const { return new_names_; }
 
   private:
+    struct Index {
+        std::vector<std::string> partitions;  // serialized
+        std::map<base::PartitionIndex, Partition> open;
+        bool has_changed = false;
+    };
+
+    base::Status load(Objects&);
+    void count(const Partition&, int64_t backup_id);
+    void add_if_new(const Object&, int64_t backup_id);
+
     std::mutex mutex_;
-    Manifest::Topic entry_;  // as its index was written last
-    std::string digest_;     // of that index
-    std::optional<TopicIndex> index_;
+    Manifest::Topic entry_;  // names its index as that was written last
+    std::optional<Index> index_;
     int32_t partitions_ = 0;
     int32_t unfinished_ = 0;
     std::vector<std::string> new_names_;

@@ -216,8 +216,9 @@ base::Status Writer::copy_all(std::span<Job> jobs, CompactionPause* pause) {
                     ? "; none of its records are in this backup, but earlier ones may have some"
                     : fmt::format("; its records from offset {} on are missing", copy->end());
         ++progress_.copied_partitions;
-        return job.draft->finish(
-            draft_.id, [this](base::Bytes index) { return upload(std::move(index), "index"); });
+        return job.draft->finish(job.row->index, draft_.id, [this](base::Bytes index) {
+            return upload(std::move(index), "index");
+        });
     });
 }
 
