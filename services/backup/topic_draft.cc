@@ -34,7 +34,10 @@ base::Bytes join_index(const std::vector<std::string>& partitions) {
     for (const std::string& one : partitions)
         size += CodedOutputStream::VarintSize32(kPartitionTag) +
                 CodedOutputStream::VarintSize64(one.size()) + one.size();
-    base::Bytes index(size);
+    constexpr size_t room_for_seal_bytes = 64;
+    base::Bytes index;
+    index.reserve(size + room_for_seal_bytes);
+    index.resize(size);
     auto* at = reinterpret_cast<uint8_t*>(index.data());
     for (const std::string& one : partitions)
         at = CodedOutputStream::WriteStringWithSizeToArray(
