@@ -7,7 +7,7 @@
 namespace backup {
 namespace {
 
-/// Otherwise the producer's next marker would count for the records in the earlier chunk.
+/// The producer's next marker must not count for the records in the earlier chunk.
 TEST(OpenTransactionsTest, AKnownOutcomeEndsATransactionThatIsCopiedAgain) {
     Partition copy;
     auto& before = *copy.add_chunks()->add_open_transactions();
