@@ -193,8 +193,7 @@ void add_backup(CLI::App& app, Chosen& chosen) {
 
     auto [verify, verify_options] = add_command<BackupVerify>(
         *group, chosen, "verify",
-        "Download and check all objects of a backup; exit code 3 if one is bad, or if the "
-        "backup is incomplete");
+        "Download and check a backup; exit code 3 if it is damaged or incomplete");
     verify->add_option("BACKUP", verify_options->choice.backup, "An id, a time, or latest");
     add_bucket_options(*verify, verify_options->choice);
     add_format_option(*verify, verify_options->common);
