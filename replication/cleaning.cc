@@ -145,7 +145,7 @@ Cleaning::ScanResult Cleaning::scan_shard(io::Shard& shard, const Delays& delays
         Partition* partition = partitions_.fenced(dir) ? nullptr : find_healthy(id);
         if (partition == nullptr) continue;
         storage::Log& log = partition->log();
-        const bool is_postponed = partitions_.log_dir(dir).postpones_cleanup(shard.now());
+        const bool is_postponed = partitions_.log_dir(dir).postpones_compaction(shard.now());
         // No pass is running, which could need the entries that settling removes.
         const auto all = partition->replica().compacted();
         const auto purged = log.compaction().purged();

@@ -99,6 +99,7 @@ LogDir::LogDir(io::Shards& shards, io::Disk& disk, std::string path, uint64_t re
       reserve_bytes_(reserve_bytes),
       watched_(std::make_unique<WatchedDisk>(disk, *this)),
       reads_(std::make_shared<io::LimitedPool>(shards, kReadThreads)),
+      start_syncs_(std::make_shared<io::LimitedPool>(shards, kStartSyncThreads)),
       sync_times_(shards.count(), base::Histogram(3)) {
     if (disk_.exists(path_ + kMetaProperties)) marker_ = path_ + kMetaProperties;
     look();
@@ -157,9 +158,9 @@ void LogDir::record_sync(base::InstantMs ms, base::InstantMs now) {
         slow_since_.store(is_slow ? now : -1, std::memory_order_relaxed);
 }
 
-bool LogDir::postpones_cleanup(base::InstantMs now) const {
+bool LogDir::postpones_compaction(base::InstantMs now) const {
     const auto since = slow_since_.load(std::memory_order_relaxed);
-    return since >= 0 && now - since < kMaxCleanupDelayMs && !full();
+    return since >= 0 && now - since < kMaxCompactionDelayMs && !full();
 }
 
 std::optional<base::InstantMs> LogDir::take_longest_sync_ms() {
@@ -175,6 +176,8 @@ void LogDir::run_sync(base::Function<void()> sync) {
 void LogDir::limit_syncs(size_t max_running) {
     limited_syncs_ = std::make_shared<io::LimitedPool>(shards_, max_running);
 }
+
+void LogDir::run_start_sync(base::Function<void()> sync) { start_syncs_->run(std::move(sync)); }
 
 void LogDir::run_read(base::Function<void()> read) { reads_->run(std::move(read)); }
 

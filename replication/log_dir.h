@@ -70,10 +70,10 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     static constexpr base::InstantMs kSlowSyncMs = 400;
     bool has_slow_syncs() const { return slow_since_.load(std::memory_order_relaxed) >= 0; }
     void record_sync(base::InstantMs ms, base::InstantMs now);
-    /// Retention and compaction make a shard wait for syncs, which on a slow disk would leave the
-    /// broker unresponsive. So they wait, unless the disk is full or stays slow for too long.
-    static constexpr base::InstantMs kMaxCleanupDelayMs = 900'000;
-    bool postpones_cleanup(base::InstantMs now) const;
+    /// Compaction makes shards wait for syncs, which on a slow disk would leave the broker
+    /// unresponsive. So it waits, unless the disk is full or stays slow for too long.
+    static constexpr base::InstantMs kMaxCompactionDelayMs = 900'000;
+    bool postpones_compaction(base::InstantMs now) const;
     /// When the oldest of the syncs began that are out now, on the monotonic clock: a disk that
     /// stalls shows by that. Nothing if none is.
     std::optional<base::InstantMs> oldest_sync() const;
@@ -95,6 +95,10 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     void run_sync(base::Function<void()>);
     /// Keeps a disk that hangs from taking the threads of the others. Before any log is opened.
     void limit_syncs(size_t max_running);
+    /// Runs a storage::StartSync. Retention may ask for thousands at once, which must leave the
+    /// pool to the syncs of records.
+    static constexpr size_t kStartSyncThreads = 2;
+    void run_start_sync(base::Function<void()>);
     /// Runs a read that waits for the disk, on one of so many threads of the pool.
     static constexpr size_t kReadThreads = 4;
     void run_read(base::Function<void()>);
@@ -160,6 +164,7 @@ class LogDir : public std::enable_shared_from_this<LogDir> {
     std::atomic<Speed> speed_ = Speed::normal;
     std::shared_ptr<io::LimitedPool> limited_syncs_;  // null: no limit
     const std::shared_ptr<io::LimitedPool> reads_;
+    const std::shared_ptr<io::LimitedPool> start_syncs_;
     std::vector<base::Histogram> sync_times_;  // by shard
     std::weak_ptr<SyncQueue> queue_;
     std::weak_ptr<SyncQueue> new_logs_queue_;

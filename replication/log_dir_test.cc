@@ -43,11 +43,11 @@ TEST_F(LogDirTest, WhatIsTakenCountsBeforeTheDiskIsAskedAgain) {
 
 TEST_F(LogDirTest, AFullDiskDoesNotPostponeCleanup) {
     dir->record_sync(LogDir::kSlowSyncMs, 0);
-    EXPECT_TRUE(dir->postpones_cleanup(1));
+    EXPECT_TRUE(dir->postpones_compaction(1));
     fill(700);
     EXPECT_FALSE(dir->take(1000, 10'000));
     shards.settle();
-    EXPECT_FALSE(dir->postpones_cleanup(1));
+    EXPECT_FALSE(dir->postpones_compaction(1));
 }
 
 TEST_F(LogDirTest, TellsOfTheOldestSyncThatIsOut) {

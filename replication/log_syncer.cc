@@ -26,13 +26,14 @@ std::chrono::milliseconds flush_interval_of(const base::TopicPartition& id) {
 
 LogSyncer::LogSyncer(const base::TopicPartition& id, storage::Log& log, DelayedWrites& produces,
                      io::Shards& shards, io::Shard& shard, const std::shared_ptr<void>& lifetime,
-                     OnSynced on_synced)
+                     OnSynced on_synced, base::Function<void()> on_start_synced)
     : log_(log),
       produces_(produces),
       shards_(shards),
       shard_(shard),
       self_(std::shared_ptr<LogSyncer>(lifetime, this)),
       on_synced_(std::move(on_synced)),
+      on_start_synced_(std::move(on_start_synced)),
       flush_interval_(flush_interval_of(id)) {}
 
 void LogSyncer::schedule() {
@@ -80,6 +81,27 @@ void LogSyncer::start() {
     };
     if (dir_) dir_->run_sync(std::move(run));
     else shards_.block(std::move(run));
+}
+
+void LogSyncer::sync_start() {
+    if (syncing_start_ || failed_) return;
+    auto sync = log_.take_start_sync();
+    if (!sync) return;
+    syncing_start_ = true;
+    auto run = [sync = *std::move(sync), weak = self_, &shard = shard_] {
+        shard.post([sync, weak, status = sync.run()] {
+            if (const auto self = weak.lock()) self->finish_start(sync, status);
+        });
+    };
+    if (dir_) dir_->run_start_sync(std::move(run));
+    else shards_.block(std::move(run));
+}
+
+/// After an error, the next round of maintenance tries again.
+void LogSyncer::finish_start(const storage::StartSync& sync, const base::Status& status) {
+    syncing_start_ = false;
+    log_.start_synced(sync, status);
+    if (status.ok() || !log_.health().ok()) on_start_synced_();
 }
 
 void LogSyncer::finish(const storage::Sync& sync, const base::Status& status,

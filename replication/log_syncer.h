@@ -24,7 +24,8 @@ class LogSyncer {
     /// Syncs that end after `lifetime` has expired are ignored. Each sync notes its time in the
     /// `produces` that it covers. The references must outlive this.
     LogSyncer(const base::TopicPartition&, storage::Log&, DelayedWrites& produces, io::Shards&,
-              io::Shard&, const std::shared_ptr<void>& lifetime, OnSynced);
+              io::Shard&, const std::shared_ptr<void>& lifetime, OnSynced,
+              base::Function<void()> on_start_synced);
     /// Callbacks refer to this object.
     LogSyncer(const LogSyncer&) = delete;
     LogSyncer& operator=(const LogSyncer&) = delete;
@@ -40,6 +41,8 @@ class LogSyncer {
     void start();
     /// Starts a sync, and runs `then` between it and the next one. Only one caller may wait.
     void after_sync(base::Function<void()> then);
+    /// Makes a start that has moved durable, beside the syncs of records.
+    void sync_start();
     /// No sync starts after this call, because the partition has failed.
     void fail() { failed_ = true; }
     /// Cancels the timer, and posts the callback of after_sync().
@@ -47,6 +50,7 @@ class LogSyncer {
 
   private:
     void start_after(std::chrono::milliseconds);
+    void finish_start(const storage::StartSync&, const base::Status&);
     void finish(const storage::Sync&, const base::Status&, std::chrono::microseconds took);
 
     storage::Log& log_;
@@ -56,11 +60,13 @@ class LogSyncer {
     LogDir* dir_ = nullptr;
     const std::weak_ptr<LogSyncer> self_;
     OnSynced on_synced_;
+    base::Function<void()> on_start_synced_;
     const std::chrono::milliseconds flush_interval_;
 
     bool write_caching_ = false;
     bool failed_ = false;
     bool syncing_ = false;
+    bool syncing_start_ = false;
     uint64_t unsynced_bytes_ = 0;       // appended since the last sync began
     std::unique_ptr<io::Timer> timer_;  // armed while a sync is put off
     base::Function<void()> after_sync_;

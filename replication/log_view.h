@@ -14,6 +14,7 @@ class LogView final : public replica::LocalLog {
     LogView(const storage::Log& log, const PartitionTier& tier) : log_(log), tier_(tier) {}
 
     base::Offset start() const override { return log_.start(); }
+    base::Offset synced_start() const override { return log_.synced_start(); }
     base::Offset end() const override { return log_.end(); }
     base::Offset synced() const override { return log_.synced(); }
     base::Offset compacted() const override { return log_.compaction().cleaned(); }

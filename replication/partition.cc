@@ -40,8 +40,9 @@ Partition::Partition(std::unique_ptr<storage::Log> log, io::Shards& shards, io::
       session_(identity.session_end),
       replica_(identity.self, replica_options(options), view_, log_->stored_high_watermark()),
       alive_(std::make_shared<Partition*>(this)),
-      syncer_(id_, *log_, delayed_.produces, shards, shard, alive_,
-              [this](const base::Status& status) { synced(status); }) {
+      syncer_(
+          id_, *log_, delayed_.produces, shards, shard, alive_,
+          [this](const base::Status& status) { synced(status); }, [this] { start_synced(); }) {
     syncer_.set_dir(dir_.get());
     syncer_.set_write_caching(options.write_caching);
     if (log_->repair().last_damaged())
@@ -269,7 +270,7 @@ void Partition::carry_out(const replica::Effects& e) {
     const bool is_cut = e.cut && cut(*e.cut);
     if (e.start) {
         CHECK(!leading()) << label() << " takes its log start from a peer, though it leads";
-        note(log_->advance_start(*e.start));
+        note(log_->advance_start_unsynced(*e.start));
         start_moved();
     }
     if (e.purged) {
@@ -369,6 +370,22 @@ void Partition::start_moved() {
     if (!health().ok()) return;
     carry_out(replica_.log_moved(shard_.now()));
     if (has_followers()) exchange_.grown(id_);
+    syncer_.sync_start();
+}
+
+void Partition::start_synced() {
+    note(log_->health());
+    if (!health().ok()) return;
+    carry_out(replica_.log_moved(shard_.now()));
+    remove_deleted(io::trusted_clock());
+}
+
+/// Segments that can't be removed without a sync are removed after it.
+void Partition::remove_deleted(base::TimestampMs now) {
+    if (!writable()) return;
+    const Offset limit = std::min(high_watermark(), log_->removable());
+    if (!retention_paused_) note_maintenance(log_->remove_deleted(limit, now).status());
+    syncer_.sync_start();
 }
 
 /// What is deleted in the tier is deleted in the log, too.
@@ -376,7 +393,7 @@ void Partition::follow_tier() {
     tier_.follow_role();
     const Offset start = std::min(tier_.committed().start, log_->end());
     if (!leading() || start <= log_->start() || !writable()) return;
-    note(log_->advance_start(start));
+    note(log_->advance_start_unsynced(start));
     start_moved();
 }
 
@@ -398,8 +415,6 @@ void Partition::note(const base::Status& status) {
 /// stalled one it may block the shard.
 bool Partition::writable() const { return health().ok() && (!dir_ || dir_->usable()); }
 
-bool Partition::postpones_cleanup() const { return dir_ && dir_->postpones_cleanup(shard_.now()); }
-
 void Partition::note_maintenance(const base::Status& status) {
     if (dir_ && absl::IsResourceExhausted(status)) dir_->tell_refused(status);
     else if (!status.ok())
@@ -411,9 +426,7 @@ void Partition::maintain(base::TimestampMs now) {
     CHECK(shard_.here());
     retention_awaits_ = -1;
     if (dir_ && dir_->full()) free_space(now);
-    if (!writable()) return;
-    if (!retention_paused_ && !postpones_cleanup())
-        note_maintenance(log_->remove_deleted(high_watermark(), now).status());
+    remove_deleted(now);
     if (!writable()) return;
     note_maintenance(log_->maintain(now));
     if (writable()) checkpoint(now);
@@ -443,7 +456,8 @@ void Partition::apply_retention(base::TimestampMs now) {
     CHECK(shard_.here());
     // A copy's segments end elsewhere than the source's, and could expire while those don't.
     const bool suspended = retention_paused_ || copy_.follows_source_start();
-    if (!writable() || postpones_cleanup() || (suspended && !(dir_ && dir_->full()))) return;
+    const bool is_disk_full = dir_ && dir_->full();
+    if (!writable() || (suspended && !is_disk_full)) return;
     const Offset start = log_->start();
     const Offset limit = tier_.retention_limit(options_.has_local_retention);
     // Retention removes only committed records, and of a tiered partition only uploaded ones.
@@ -451,7 +465,9 @@ void Partition::apply_retention(base::TimestampMs now) {
     CHECK(limit <= high_watermark()) << label() << " retention up to uncommitted offset " << limit;
     CHECK(limit <= tier.covered_end() || !(tier.has_records() || options_.has_local_retention))
         << label() << " retention up to " << limit << ", but the bucket ends at " << tier.end;
-    note_maintenance(log_->apply_retention(limit, now).status());
+    // A full disk needs the space at once, even if the shard has to wait for syncs.
+    note_maintenance(is_disk_full ? log_->apply_retention(limit, now).status()
+                                  : log_->expire(limit, now));
     if (log_->start() != start) start_moved();
 }
 

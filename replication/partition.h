@@ -250,12 +250,13 @@ class Partition {
     void abort_transactions_before_undeletion();
     void synced(const base::Status&);
     void start_moved();
+    void start_synced();
+    void remove_deleted(base::TimestampMs now);
     void follow_tier();
     /// Takes note of a failure of the log or its store, and fails what waits.
     void note(const base::Status&);
     /// Whether its log may be written to.
     bool writable() const;
-    bool postpones_cleanup() const;
     void note_maintenance(const base::Status&);
     void checkpoint(base::TimestampMs now);
     void free_space(base::TimestampMs now);

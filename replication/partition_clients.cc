@@ -266,6 +266,10 @@ void Partition::delete_settled(Offset offset, milliseconds timeout, DeleteDone d
             });
     const auto start = move_start(offset);
     if (!start.ok() || *start <= replica_.low_watermark()) return done(start);
+    // Kafka responds at once for an only replica, so a short timeout must not end the wait for its
+    // own sync.
+    constexpr milliseconds min_sync_timeout{30'000};
+    if (!has_followers()) timeout = std::max(timeout, min_sync_timeout);
     delayed_.deletions.add({.first = *start, .last = *start}, shard_, timeout,
                            [done = std::move(done)](const auto& outcome) mutable {
                                if (outcome.ok()) done(outcome->first);
@@ -284,7 +288,7 @@ kafka::Outcome<Offset> Partition::move_start(Offset offset) {
     }
     const Offset start = log_->start();
     if (offset <= start) return tier_.start();
-    if (const auto status = log_->advance_start(offset); !status.ok()) {
+    if (const auto status = log_->advance_start_unsynced(offset); !status.ok()) {
         note(status);
         return failed(status);
     }

@@ -54,7 +54,7 @@ bool Partition::follow_start(base::Offset offset) {
     const base::Offset start = log_->start();
     const base::Offset to = std::min(offset, high_watermark());
     if (to > start && copy_.accepts_copies() && serving() && writable()) {
-        note(log_->advance_start(to));
+        note(log_->advance_start_unsynced(to));
         spdlog::debug("{} log start offset moved from {} to {}: link {}", label(), start, to,
                       copy_.link());
         start_moved();

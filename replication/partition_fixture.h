@@ -103,11 +103,13 @@ class PartitionTest : public ::testing::Test {
     }
     /// The outcome is noted as "name=low watermark" or "name!code".
     void delete_records(const std::string& name, base::Offset offset) {
+        const base::Offset start = partition->log().start();
         partition->delete_records(offset, kTimeout, [this, name](const auto& low) {
             done.push_back(low.ok()
                                ? name + "=" + std::to_string(*low)
                                : name + "!" + std::to_string(static_cast<int>(low.error().code)));
         });
+        if (partition->log().start() != start) shards.settle();  // syncs the new start
     }
     /// A transactional batch of one record.
     void write(int64_t producer, int32_t sequence, int16_t epoch = 0) {

@@ -166,29 +166,38 @@ TEST_F(PartitionTest, InAFencedDirectoryNothingIsWrittenAndAllCanBeRead) {
     EXPECT_EQ(partition->log().end(), 1);
 }
 
-TEST_F(PartitionTest, RetentionWaitsForASlowDiskButNotForever) {
-    dir = std::make_shared<LogDir>(shards, disk, "/data", 0);
-    reopen({}, 1);
-    const auto start_after_retention = [this] {
-        partition->apply_retention(io::wall_clock() + 2 * config.retention_ms);
-        return partition->log().start();
+TEST_F(PartitionTest, RetentionSyncsNothingOnTheShard) {
+    const auto directory_syncs = [this] {
+        return disk.count(io::MemoryDisk::Operation::sync_directory);
     };
-    const auto append_with_slow_sync = [this] {
-        append("", 1);
-        shards.settle();
-        dir->record_sync(LogDir::kSlowSyncMs, shards.at(0).now());
-    };
-    append_with_slow_sync();
-    EXPECT_EQ(start_after_retention(), 0);
-    dir->record_sync(LogDir::kSlowSyncMs - 1, shards.at(0).now());
-    EXPECT_EQ(start_after_retention(), 1);
+    append("", 1);
+    shards.settle();
+    const auto syncs_before = directory_syncs();
+    partition->apply_retention(io::wall_clock() + 2 * config.retention_ms);
+    const storage::Log& log = partition->log();
+    EXPECT_EQ(log.start(), 1);
+    EXPECT_EQ(log.synced_start(), 0);
+    EXPECT_GT(log.size_bytes(), 0U);
+    EXPECT_EQ(directory_syncs(), syncs_before);
 
-    append_with_slow_sync();
-    shards.pass(std::chrono::milliseconds(LogDir::kMaxCleanupDelayMs - 1));
-    dir->record_sync(LogDir::kSlowSyncMs, shards.at(0).now());
-    EXPECT_EQ(start_after_retention(), 1);
-    shards.pass(std::chrono::milliseconds(1));
-    EXPECT_EQ(start_after_retention(), 2);
+    shards.run_one_blocking();
+    const auto syncs_on_pool = directory_syncs();
+    shards.run_posted();
+    EXPECT_EQ(log.synced_start(), 1);
+    EXPECT_EQ(log.size_bytes(), 0U);
+    EXPECT_EQ(directory_syncs(), syncs_on_pool);
+}
+
+TEST_F(PartitionTest, DeleteRecordsIsAnsweredWhenTheStartIsDurable) {
+    append("", 2);
+    shards.settle();
+    std::optional<base::Offset> answer;
+    partition->delete_records(1, kTimeout, [&](const auto& outcome) { answer = *outcome; });
+    shards.run_posted();
+    EXPECT_EQ(partition->log().start(), 1);
+    EXPECT_EQ(answer, std::nullopt);
+    shards.settle();
+    EXPECT_EQ(answer, 1);
 }
 
 TEST_F(PartitionTest, ASyncThatFindsNoDescriptorIsTriedAgain) {

@@ -196,6 +196,7 @@ TEST_F(ScrubTest, AnOnlyReplicaServesTheRest) {
     EXPECT_EQ(read(0), ErrorCode::none);
     EXPECT_TRUE(partition().leading());
     partition().delete_records(8, kTimeout, [](const auto& low) { EXPECT_TRUE(low.ok()); });
+    shards.settle();
     partition().maintain(io::wall_clock());
     partition().tick();
     EXPECT_FALSE(damaged()) << "what is deleted is no damage";

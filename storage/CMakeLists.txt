@@ -7,7 +7,8 @@ moldau_library(storage
         aborted.cc checkpoint.cc cleaner/aborts.cc cleaner/stream.cc cleaner/swap.cc cleaner/writer.cc destroy.cc
         empty_batches.cc index.cc journal/frame.cc journal/journal.cc journal/journal_async.cc journal/last_frame.cc journal/replay.cc
         journal/journaled_files.cc journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc log_compaction.cc log_repair.cc
-        lost_records.cc partition_log.cc partition_log_cut.cc partition_log_journal.cc partition_log_read.cc
+        lost_records.cc partition_log.cc partition_log_cut.cc partition_log_journal.cc
+        partition_log_start.cc partition_log_read.cc
         partition_log_rows.cc producer_states.cc producers.cc recovery.cc recovery_state.cc retention.cc
         future_log.cc log_copy.cc log_copy_cutover.cc log_move.cc read_ahead.cc segment_read_ahead.cc
         scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc

@@ -110,6 +110,23 @@ class Sync {
     uint64_t frame_ = 0;  // of the journal that has the tail; 0: it is on disk in the segments
 };
 
+/// What must reach the disk before the log's start is durable, and before the segments below it may
+/// be removed. It runs on a thread that may block, and then goes to Log::start_synced().
+class StartSync {
+  public:
+    base::Status run() const;
+
+  private:
+    friend class PartitionLog;
+
+    io::Disk* disk_ = nullptr;
+    Store* store_ = nullptr;
+    std::string directory_;  // empty if no segment waits for its removal
+    base::Offset start_ = 0;
+    base::Offset removable_ = 0;
+    uint64_t truncations_ = 0;
+};
+
 struct TimestampOffset {
     base::TimestampMs timestamp = -1;
     base::Offset offset = -1;
@@ -236,6 +253,17 @@ class Log {
     virtual base::Status restart_at(base::Offset offset) = 0;
     /// Moves the start (DeleteRecords); whole segments below it are removed by retention.
     virtual base::Status advance_start(base::Offset offset) = 0;
+    /// Moves the start too, but leaves the sync to take_start_sync(). It waits for the disk only
+    /// if `offset` is past synced().
+    virtual base::Status advance_start_unsynced(base::Offset offset) = 0;
+    /// After a power loss the log starts here at the earliest.
+    virtual base::Offset synced_start() const = 0;
+    /// Up to this limit, remove_deleted() does not wait for the disk.
+    virtual base::Offset removable() const = 0;
+    /// Returns nothing unless a sync would raise synced_start() or removable().
+    virtual std::optional<StartSync> take_start_sync() = 0;
+    /// An I/O error fences the log. After any other error take_start_sync() returns the sync again.
+    virtual void start_synced(const StartSync&, const base::Status&) = 0;
     /// Notes that this leader begins at end(), even if it never appends. A promoted copy
     /// forgets its source's producers, and first aborts any transaction that they have left open.
     virtual base::Status begin_epoch(base::LeaderEpoch) = 0;
@@ -255,7 +283,9 @@ class Log {
     /// past `limit` (the high watermark). Returns how many went. `now`, here and of maintain(),
     /// decides what can't be undone: see io::trusted_clock.
     virtual base::Result<size_t> apply_retention(base::Offset limit, base::TimestampMs now) = 0;
-    /// The same for those that lie below the log start, so that nobody can read them any more.
+    /// Only moves the start past those segments, as advance_start_unsynced() does.
+    virtual base::Status expire(base::Offset limit, base::TimestampMs now) = 0;
+    /// Removes the segments that lie below the log start, and end at `limit` at the latest.
     virtual base::Result<size_t> remove_deleted(base::Offset limit, base::TimestampMs now) = 0;
     /// The end of the oldest segment if retention would remove it at a `limit` that high; else -1.
     virtual base::Offset expired_segment_end(base::TimestampMs now) const = 0;

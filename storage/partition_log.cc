@@ -90,6 +90,7 @@ PartitionLog::PartitionLog(Place place, const LogConfig& config, Recovered r)
       config_(config),
       segments_(std::move(r.segments)),
       start_(r.start),
+      synced_start_(r.start),
       mark_(r.mark),
       durable_(r.mark),
       new_(r.is_new),

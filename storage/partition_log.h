@@ -45,6 +45,11 @@ class PartitionLog final : public Log {
     base::Status truncate_to(base::Offset offset) override;
     base::Status restart_at(base::Offset offset) override;
     base::Status advance_start(base::Offset offset) override;
+    base::Status advance_start_unsynced(base::Offset offset) override;
+    base::Offset synced_start() const override { return synced_start_; }
+    base::Offset removable() const override;
+    std::optional<StartSync> take_start_sync() override;
+    void start_synced(const StartSync&, const base::Status&) override;
     base::Status begin_epoch(base::LeaderEpoch) override;
     EpochEnd end_of_epoch(base::LeaderEpoch) const override;
 
@@ -55,6 +60,7 @@ class PartitionLog final : public Log {
         base::Offset limit, PostponedSearches* postponed = nullptr) const override;
 
     base::Result<size_t> apply_retention(base::Offset limit, base::TimestampMs now) override;
+    base::Status expire(base::Offset limit, base::TimestampMs now) override;
     base::Result<size_t> remove_deleted(base::Offset limit, base::TimestampMs now) override;
     base::Offset expired_segment_end(base::TimestampMs now) const override;
     void skip_delete_delay() override;
@@ -97,6 +103,11 @@ class PartitionLog final : public Log {
     struct Journaled {
         SyncedMark mark;
         uint64_t frame = 0;
+    };
+    /// It counts only until the next truncation.
+    struct Removable {
+        base::Offset below = 0;
+        uint64_t truncations = 0;
     };
     struct Deletion {
         std::string path;
@@ -188,11 +199,17 @@ class PartitionLog final : public Log {
     base::Status begin_anew(base::Offset, Producers producers);
     base::Status replace_segments(base::Offset base);
     base::Status restore_producers(base::Offset end);
+    base::Status move_start(base::Offset offset, Store::Durability);
+    base::Offset removable_after_sync() const;
     std::vector<SegmentFacts> facts() const;
+    Retention find_expired(base::Offset limit, base::TimestampMs now) const;
+    /// Rolls if the active segment has expired too. Returns the end of the expired segments.
+    base::Result<base::Offset> close_expired(const Retention&, base::Offset limit,
+                                             base::TimestampMs now);
     base::Result<size_t> remove(const Retention&, base::Offset limit, base::TimestampMs now);
     /// What of the log it removes and why, for the log of this process.
     std::string describe(const Retention&, base::TimestampMs now) const;
-    base::Status remove_segments(size_t count, base::TimestampMs now);
+    base::Status remove_segments(size_t count, Store::Durability, base::TimestampMs now);
     /// Frees the memory and the descriptors of idle segments. This invalidates references to them.
     base::Status release_segments();
     bool may_release_segments() const;
@@ -206,6 +223,9 @@ class PartitionLog final : public Log {
     LogConfig config_;
     SegmentList segments_;  // never empty
     base::Offset start_ = 0;
+    base::Offset synced_start_ = 0;
+    Retention::Reason start_reason_ = Retention::deleted;  // why the start has moved last
+    Removable removable_;
     /// On disk in the segments up to here. What checkpoints store.
     SyncedMark mark_;
     /// On disk up to here, past `mark_` in the journal; both lie in the same segment then.

@@ -1,4 +1,4 @@
-// What takes records away: truncation, a new beginning, a moved start, and retention.
+// What takes records away: truncation, a new beginning, and retention.
 #include <algorithm>
 
 #include "common/base/check.h"
@@ -143,7 +143,7 @@ base::Status PartitionLog::restart_at(base::Offset offset) {
 base::Status PartitionLog::begin_anew(base::Offset offset, Producers producers) {
     CHECK(!compaction_.swapping()) << name() << ": restart while compaction replaces segments";
     // The intent is stored first: whatever a crash leaves of the files, the next start ends it.
-    start_ = offset;
+    synced_start_ = start_ = offset;
     high_watermark_ = std::min(high_watermark_, offset);
     WriteBatch batch;
     compaction_.truncate(offset, batch);
@@ -187,18 +187,6 @@ base::Status PartitionLog::replace_segments(base::Offset base) {
     return sync_place();
 }
 
-base::Status PartitionLog::advance_start(base::Offset offset) {
-    RETURN_IF_ERROR(health_);
-    if (offset > end()) {
-        return base::invalid("start " + std::to_string(offset) + " past the end " +
-                             std::to_string(end()));
-    }
-    if (offset <= start_) return base::ok();
-    start_ = offset;
-    lineage_.cut_front(start_);
-    return store_checkpoint({}, Store::Durability::synced);
-}
-
 std::vector<SegmentFacts> PartitionLog::facts() const {
     std::vector<SegmentFacts> out;
     out.reserve(segments_.size());
@@ -206,22 +194,40 @@ std::vector<SegmentFacts> PartitionLog::facts() const {
     return out;
 }
 
-base::Result<size_t> PartitionLog::apply_retention(base::Offset limit, base::TimestampMs now) {
-    RETURN_IF_ERROR(health_);
-    if (compaction_.swapping()) return 0;
+Retention PartitionLog::find_expired(base::Offset limit, base::TimestampMs now) const {
+    if (compaction_.swapping()) return {};
     const auto decided = decide_retention(facts(), start_, limit, config_, now);
     if (decided.remove == 0 && spdlog::should_log(spdlog::level::debug))
         spdlog::debug(
             "[{}] retention keeps all {} segments, {} bytes, oldest with records of {} ms ago",
             name(), segments_.size(), size_bytes(), now - segments_.outline(0).age_mark());
-    return remove(decided, limit, now);
+    return decided;
+}
+
+base::Result<size_t> PartitionLog::apply_retention(base::Offset limit, base::TimestampMs now) {
+    RETURN_IF_ERROR(health_);
+    return remove(find_expired(limit, now), limit, now);
+}
+
+base::Status PartitionLog::expire(base::Offset limit, base::TimestampMs now) {
+    RETURN_IF_ERROR(health_);
+    const Retention decided = find_expired(limit, now);
+    if (decided.remove == 0) return base::ok();
+    ASSIGN_OR_RETURN(const base::Offset start, close_expired(decided, limit, now));
+    if (start <= start_) return base::ok();
+    RETURN_IF_ERROR(advance_start_unsynced(start));
+    start_reason_ = decided.reason;
+    return base::ok();
 }
 
 base::Result<size_t> PartitionLog::remove_deleted(base::Offset limit, base::TimestampMs now) {
     RETURN_IF_ERROR(health_);
-    if (compaction_.swapping() || segments_.size() < 2 || segments_.outline(0).end > start_)
+    if (compaction_.swapping() || segments_.size() < 2 ||
+        segments_.outline(0).end > std::min(start_, limit))
         return 0;
-    return remove(decide_deleted(facts(), start_, limit), limit, now);
+    Retention decided = decide_deleted(facts(), start_, limit);
+    decided.reason = start_reason_;
+    return remove(decided, limit, now);
 }
 
 base::Offset PartitionLog::expired_segment_end(base::TimestampMs now) const {
@@ -233,9 +239,8 @@ void PartitionLog::skip_delete_delay() {
     for (auto& deletion : deletions_) deletion.due = at_once;
 }
 
-base::Result<size_t> PartitionLog::remove(const Retention& decided, base::Offset limit,
-                                          base::TimestampMs now) {
-    if (decided.remove == 0) return 0;
+base::Result<base::Offset> PartitionLog::close_expired(const Retention& decided, base::Offset limit,
+                                                       base::TimestampMs now) {
     if (decided.roll_first) RETURN_IF_ERROR(roll(now));
     CHECK(decided.remove < segments_.size()) << name() << ": retention removes the active segment";
     const base::Offset removed_end = segments_.outline(decided.remove - 1).end;
@@ -244,15 +249,26 @@ base::Result<size_t> PartitionLog::remove(const Retention& decided, base::Offset
     // Without cleanup.policy=delete, only records below the log start are removed.
     CHECK(config_.cleanup_delete || removed_end <= start_)
         << name() << ": retention up to " << removed_end << ", past the log start " << start_;
+    return removed_end;
+}
+
+base::Result<size_t> PartitionLog::remove(const Retention& decided, base::Offset limit,
+                                          base::TimestampMs now) {
+    if (decided.remove == 0) return 0;
+    ASSIGN_OR_RETURN(const base::Offset removed_end, close_expired(decided, limit, now));
     Retention part = decided;
     part.remove = files_per_call(decided.remove);
     // That snapshot is all that will be left of the producers in these segments.
     if (snapshot_files_.is_writing(segments_.outline(part.remove).base)) return 0;
+    const bool is_synced = removed_end <= removable();
     // The segment that holds the start from now on must not be lost.
-    if (auto done = sync_place(); !done.ok()) return fence_unless_full(done);
+    if (auto done = is_synced ? base::ok() : sync_place(); !done.ok())
+        return fence_unless_full(done);
     const std::string removal = describe(part, now);
-    start_ = std::max(start_, segments_.outline(decided.remove).base);
-    RETURN_IF_ERROR(remove_segments(part.remove, now));
+    start_ = std::max(start_, removed_end);
+    RETURN_IF_ERROR(remove_segments(
+        part.remove, is_synced ? Store::Durability::buffered : Store::Durability::synced, now));
+    if (!is_synced) synced_start_ = start_;
     spdlog::info("[{}] deleted {}", name(), removal);
     return part.remove;
 }
@@ -281,7 +297,8 @@ std::string PartitionLog::describe(const Retention& decided, base::TimestampMs n
 
 /// The log start must have passed them. It is stored before a file goes: else the next start would
 /// find records missing.
-base::Status PartitionLog::remove_segments(size_t count, base::TimestampMs now) {
+base::Status PartitionLog::remove_segments(size_t count, Store::Durability durability,
+                                           base::TimestampMs now) {
     CHECK(!compaction_.swapping()) << name() << ": retention while compaction replaces segments";
     const base::Offset first = segments_.outline(count).base;
     lineage_.cut_front(start_);
@@ -290,7 +307,7 @@ base::Status PartitionLog::remove_segments(size_t count, base::TimestampMs now) 
     drop_snapshots_within(batch, -1, first);
     const auto aborted = ended_.aborted.remove_below(first, batch, *place_.store, place_.id);
     if (!aborted.ok()) return fence(aborted);
-    RETURN_IF_ERROR(store(std::move(batch), Store::Durability::synced));
+    RETURN_IF_ERROR(store(std::move(batch), durability));
     for (size_t i = 0; i < count; ++i) {
         auto path = segments_[i].mark_deleted();
         if (!path.ok()) return fence(path.status());

@@ -134,7 +134,7 @@ void Replica::keep_up(Follower& follower, Effects& e) {
     }
     const Offset held = log_.end();
     const Offset synced = std::min(log_.synced(), held);
-    const Offset start = e.start.value_or(log_.start());  // it moves before anything is sent
+    const Offset start = log_.synced_start();
     const Offset compacted = log_.compacted();
     const Offset purged = log_.purged();
     // What is not on its disk yet counts for nothing there, and is soon told with what is.

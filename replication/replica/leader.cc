@@ -263,7 +263,7 @@ bool Replica::alone() const {
 
 Offset Replica::low_watermark() const {
     if (!enough_in_sync()) return -1;
-    Offset low = log_.start();
+    Offset low = log_.synced_start();
     for (const auto& peer : std::get<Leader>(role_).peers) {
         if (!peer.in_isr && !peer.proposed) continue;
         if (peer.broker_epoch < 0) return -1;  // it has not said anything yet

@@ -31,6 +31,8 @@ class LocalLog {
     virtual ~LocalLog() = default;
 
     virtual Offset start() const = 0;
+    /// After a power loss the log starts here at the earliest.
+    virtual Offset synced_start() const { return start(); }
     virtual Offset end() const = 0;
     /// Up to here everything survives the loss of power; at most end().
     virtual Offset synced() const = 0;

@@ -20,6 +20,7 @@ base::sim::Exemption repeated_sync_error("logs fenced on a full disk by an earli
 LogSim::LogSim(uint64_t seed, Mutant mutant, bool journaled)
     : open_files_(ScopedOpenFiles::limits_for(seed)),
       wipes_journal_(seed % 3 == 0),
+      syncs_start_later_(seed % 2 == 1),
       random_(seed),
       mutant_(mutant),
       disk_(std::make_unique<io::MemoryDisk>(random_())),
@@ -90,6 +91,7 @@ void LogSim::act(uint64_t dice) {
     if (dice < 780) return advance_start();
     if (dice < 785) return restart();
     if (dice < 815) return retain();
+    if (dice < 845 && syncs_start_later_) return sync_start();
     if (dice < 875) return checkpoint();
     if (dice < 880) return full_disk();
     if (dice < 890) return few_descriptors();
@@ -275,12 +277,42 @@ void LogSim::truncate() {
 void LogSim::advance_start() {
     const auto left = static_cast<uint64_t>(model_.end() - model_.start + 1);
     const auto to = model_.start + static_cast<base::Offset>(below(left));
-    trace_.push_back("start to " + std::to_string(to));
-    if (log_->advance_start(to).ok()) {
+    const bool is_synced = !syncs_start_later_ || chance(20);
+    trace_.push_back("start to " + std::to_string(to) + (is_synced ? "" : ", unsynced"));
+    if (!is_synced) allow_earlier_start();
+    if ((is_synced ? log_->advance_start(to) : log_->advance_start_unsynced(to)).ok()) {
         model_.start = to;
     } else {
         fail("advance_start");
     }
+}
+
+void LogSim::allow_earlier_start() {
+    if (!synced_start_) synced_start_ = model_.start;
+}
+
+/// Takes the next of three steps, so that anything may happen between them.
+void LogSim::sync_start() {
+    if (!start_sync_) {
+        trace_.push_back("take the sync of the start");
+        start_sync_ = log_->take_start_sync();
+        start_sync_outcome_.reset();
+        return;
+    }
+    if (!start_sync_outcome_) {
+        trace_.push_back("sync the start");
+        start_sync_outcome_ = mutant_ == Mutant::start_not_synced ? base::ok() : start_sync_->run();
+        return;
+    }
+    log_->start_synced(*std::exchange(start_sync_, std::nullopt), *start_sync_outcome_);
+    if (!log_->health().ok()) {
+        sync_failed_ = true;
+        return;
+    }
+    if (synced_start_) synced_start_ = log_->synced_start();
+    trace_.push_back("remove below " + std::to_string(log_->removable()));
+    if (!log_->remove_deleted(log_->removable(), now_).ok() && log_->health().ok())
+        fail("remove_deleted");
 }
 
 void LogSim::restart() {
@@ -294,6 +326,7 @@ void LogSim::restart() {
     // One without files yet has to make its place first, and nothing has begun if that fails.
     const bool begun = done.ok() || log_->start() == to;
     if (!begun || refused_for_now(done)) return;
+    synced_start_.reset();
     const auto high_watermark = std::min(model_.high_watermark, to);
     model_ = LogModel{
         .origin = to, .start = to, .acked = to, .written = to, .high_watermark = high_watermark};
@@ -303,13 +336,15 @@ void LogSim::restart() {
 void LogSim::retain() {
     const auto limit = model_.boundary(model_.end() - static_cast<base::Offset>(below(10)));
     trace_.push_back("retention below " + std::to_string(limit));
-    const auto done = log_->apply_retention(limit, now_);
+    const bool is_synced = !syncs_start_later_ || chance(20);
+    if (!is_synced) allow_earlier_start();
+    const auto done =
+        is_synced ? log_->apply_retention(limit, now_).status() : log_->expire(limit, now_);
     const auto start = log_->start();
     if (start < model_.start || start > std::max(limit, model_.start)) {
         return fail("retention moved the start to " + std::to_string(start));
     }
-    if (!done.ok() && log_->health().ok() && !refused_for_now(done.status()))
-        return fail("retention");
+    if (!done.ok() && log_->health().ok() && !refused_for_now(done)) return fail("retention");
     model_.start = start;
 }
 
@@ -383,6 +418,7 @@ void LogSim::crash(Crash how) {
     log_.reset();
     journal_.reset();
     sync_.reset();
+    start_sync_.reset();
     if (how == Crash::kill) {
         disk_ = disk_->after_process_crash();
         store_ = store_->after_process_crash();
@@ -428,6 +464,7 @@ void LogSim::accept(base::Offset lowest) {
     const auto start = log_->start();
     const auto end = log_->end();
     trace_.push_back("opened " + std::to_string(start) + ".." + std::to_string(end));
+    if (synced_start_ && *synced_start_ <= start && start < model_.start) model_.start = start;
     if (start != model_.start) return fail("starts at " + std::to_string(start));
     if (log_->incomplete()) return fail("incomplete without any damage");
     if (log_->synced() != end) return fail("not synced after recovery");

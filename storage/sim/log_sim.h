@@ -22,6 +22,7 @@ enum class Mutant : uint8_t {
     none,
     no_directory_sync,  // the disk forgets sync_directory
     synced_before_run,  // the log is told that a sync is done which never ran
+    start_not_synced,   // the same for the sync of its start
     checkpoint_ahead,   // the stored recovery point is the end of the log
     no_aborted_rows,    // the store loses which transactions were aborted
     aborted_rows_stay,  // a row of them that is there is never written over
@@ -116,6 +117,8 @@ class LogSim {
     void finish_sync();
     void truncate();
     void advance_start();
+    void allow_earlier_start();
+    void sync_start();
     void restart();
     void retain();
     void full_disk();
@@ -142,6 +145,7 @@ class LogSim {
 
     const ScopedOpenFiles open_files_;
     const bool wipes_journal_;
+    const bool syncs_start_later_;
     std::mt19937_64 random_;
     Mutant mutant_;
     std::unique_ptr<io::MemoryDisk> disk_;
@@ -162,6 +166,10 @@ class LogSim {
     LogModel model_;
     std::optional<Sync> sync_;
     std::optional<base::Status> sync_outcome_;
+    std::optional<StartSync> start_sync_;
+    std::optional<base::Status> start_sync_outcome_;
+    /// It is set if a power loss may take the start back, at most to this offset.
+    std::optional<base::Offset> synced_start_;
     bool sync_failed_ = false;  // what was written is not to be trusted
     base::LeaderEpoch epoch_ = 0;
     base::TimestampMs now_ = 1'000'000;

@@ -58,6 +58,10 @@ TEST_F(LogSimTest, FindsASyncThatNeverRan) {
     EXPECT_GT(seeds_to_catch(Mutant::synced_before_run), 0u);
 }
 
+TEST_F(LogSimTest, FindsAStartThatWasNeverSynced) {
+    EXPECT_GT(seeds_to_catch(Mutant::start_not_synced), 0u);
+}
+
 TEST_F(LogSimTest, FindsACheckpointAheadOfTheDisk) {
     EXPECT_GT(seeds_to_catch(Mutant::checkpoint_ahead), 0u);
 }
