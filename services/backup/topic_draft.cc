@@ -1,48 +1,33 @@
 #include "services/backup/topic_draft.h"
 
-#include <google/protobuf/io/coded_stream.h>
-
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace backup {
 
 namespace {
 
-using google::protobuf::io::CodedInputStream;
-using google::protobuf::io::CodedOutputStream;
-
-constexpr uint32_t kLengthDelimited = 2;
-constexpr uint32_t kPartitionTag =
-    uint32_t{TopicIndex::kPartitionsFieldNumber} << 3U | kLengthDelimited;
-
 /// Splits a serialized TopicIndex. Returns nothing if it is malformed.
-std::vector<std::string> split_index(base::View index) {
-    CodedInputStream in(reinterpret_cast<const uint8_t*>(index.data()),
-                        static_cast<int>(index.size()));
-    std::vector<std::string> partitions;
-    while (!in.ExpectAtEnd()) {
-        int size = 0;
-        if (in.ReadTag() != kPartitionTag || !in.ReadVarintSizeAsInt(&size) ||
-            !in.ReadString(&partitions.emplace_back(), size))
-            return {};
-    }
-    return partitions;
+std::vector<std::string> split_index(base::View bytes) {
+    moldau::backup::v1::UnparsedTopicIndex index;
+    if (!index.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return {};
+    auto& partitions = *index.mutable_partitions();
+    return {std::make_move_iterator(partitions.begin()), std::make_move_iterator(partitions.end())};
 }
 
-base::Bytes join_index(const std::vector<std::string>& partitions) {
-    size_t size = 0;
-    for (const std::string& one : partitions)
-        size += CodedOutputStream::VarintSize32(kPartitionTag) +
-                CodedOutputStream::VarintSize64(one.size()) + one.size();
+/// The partitions are lent to the message, so that no third copy of them is made.
+base::Bytes join_index(std::vector<std::string>& partitions) {
+    moldau::backup::v1::UnparsedTopicIndex index;
+    for (std::string& one : partitions) index.add_partitions()->swap(one);
     constexpr size_t room_for_seal_bytes = 64;
-    base::Bytes index;
-    index.reserve(size + room_for_seal_bytes);
-    index.resize(size);
-    auto* at = reinterpret_cast<uint8_t*>(index.data());
-    for (const std::string& one : partitions)
-        at = CodedOutputStream::WriteStringWithSizeToArray(
-            one, CodedOutputStream::WriteTagToArray(kPartitionTag, at));
-    return index;
+    const size_t size = index.ByteSizeLong();
+    base::Bytes bytes;
+    bytes.reserve(size + room_for_seal_bytes);
+    bytes.resize(size);
+    index.SerializeWithCachedSizesToArray(reinterpret_cast<uint8_t*>(bytes.data()));
+    std::ranges::swap_ranges(partitions, *index.mutable_partitions());
+    return bytes;
 }
 
 }  // namespace
@@ -94,7 +79,7 @@ base::Status TopicDraft::finish(base::PartitionIndex partition, int64_t backup_i
         ASSIGN_OR_RETURN(*entry_.mutable_index(), upload(join_index(index_->partitions)));
     }
     entry_.set_partitions(static_cast<int32_t>(index_->partitions.size()));
-    add_if_new(entry_.index(), backup_id);
+    add_if_new(entry_.index(), data_name_prefix(backup_id));
     index_.reset();
     return base::ok();
 }
@@ -102,11 +87,12 @@ base::Status TopicDraft::finish(base::PartitionIndex partition, int64_t backup_i
 void TopicDraft::count(const Partition& copy, int64_t backup_id) {
     entry_.set_bytes(entry_.bytes() + stored_bytes(copy, copy.start(), copy.end()));
     entry_.set_chunks(entry_.chunks() + static_cast<uint64_t>(copy.chunks_size()));
-    for (const Chunk& chunk : copy.chunks()) add_if_new(chunk.object(), backup_id);
+    const std::string new_prefix = data_name_prefix(backup_id);
+    for (const Chunk& chunk : copy.chunks()) add_if_new(chunk.object(), new_prefix);
 }
 
-void TopicDraft::add_if_new(const Object& object, int64_t backup_id) {
-    if (object.name().starts_with(data_name_prefix(backup_id))) new_names_.push_back(object.name());
+void TopicDraft::add_if_new(const Object& object, std::string_view new_prefix) {
+    if (object.name().starts_with(new_prefix)) new_names_.push_back(object.name());
 }
 
 }  // namespace backup

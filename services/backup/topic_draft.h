@@ -41,7 +41,7 @@ class TopicDraft {
 
     base::Status load(Objects&);
     void count(const Partition&, int64_t backup_id);
-    void add_if_new(const Object&, int64_t backup_id);
+    void add_if_new(const Object&, std::string_view new_prefix);
 
     std::mutex mutex_;
     Manifest::Topic entry_;  // names its index as that was written last

@@ -157,9 +157,11 @@ struct BackupVerify {
             for (const std::string& problem : result.problems)
                 std::printf("%s\n", displayable(problem).c_str());
             if (result.problems.empty())
-                std::printf("%s is intact: %s, %s\n", backup_text(manifest).c_str(),
-                            counted(static_cast<int64_t>(result.objects), "object").c_str(),
-                            bytes_text(summary.bytes).c_str());
+                std::printf(
+                    "%s is %s: %s, %s\n", backup_text(manifest).c_str(),
+                    summary.incomplete_partitions == 0 ? "intact" : "readable, but incomplete",
+                    counted(static_cast<int64_t>(result.objects), "object").c_str(),
+                    bytes_text(summary.bytes).c_str());
         }
         for (const std::string& warning : incomplete_warnings(manifest)) print_warning(warning);
         if (result.problems.empty()) return require_complete(summary);
