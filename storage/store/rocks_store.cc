@@ -1,6 +1,5 @@
 #include "storage/store/rocks_store.h"
 
-#include <rocksdb/cache.h>
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
@@ -103,23 +102,17 @@ rocksdb::Options options(rocksdb::WalFilter& filter) {
     // What a library writes by default changes; the version before must read it after a downgrade.
     table.format_version = 5;
     table.checksum = rocksdb::kXXH3;
-    table.block_cache = rocksdb::NewLRUCache(8 << 20);
+    // Most rows are read once, at a start, and the page cache serves the others. A block cache
+    // would fill with the indexes of tables that compaction has deleted; an open table holds its
+    // own.
+    table.no_block_cache = true;
     // Opening a log looks up several rows that it rarely has.
     table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
     options.memtable_prefix_bloom_size_ratio = 0.02;
     options.memtable_whole_key_filtering = true;
     // Otherwise each scan of a new log would read the next row, which may be megabytes of metadata.
     table.index_type = rocksdb::BlockBasedTableOptions::kBinarySearchWithFirstKey;
-    table.cache_index_and_filter_blocks = true;
     options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
-    return options;
-}
-
-/// Reads leave the block cache to indexes and filters. Most rows are read once, at a start, and
-/// would fill it in proportion to the segments. The page cache serves the rows that are read again.
-rocksdb::ReadOptions uncached() {
-    rocksdb::ReadOptions options;
-    options.fill_cache = false;
     return options;
 }
 
@@ -137,7 +130,7 @@ base::Status verify(const std::string& directory, uint64_t synced) {
         const auto status = rocksdb::DB::OpenForReadOnly(options(contiguous), directory, &opened);
         const std::unique_ptr<rocksdb::DB> db(std::exchange(opened, nullptr));
         RETURN_IF_ERROR(status_of(status, directory));
-        const std::unique_ptr<rocksdb::Iterator> at(db->NewIterator(uncached()));
+        const std::unique_ptr<rocksdb::Iterator> at(db->NewIterator(rocksdb::ReadOptions()));
         for (at->SeekToFirst(); at->Valid();) at->Next();
         RETURN_IF_ERROR(status_of(at->status(), directory));
         found = db->GetLatestSequenceNumber();
@@ -187,7 +180,7 @@ class RocksStore : public Store {
 
     base::Result<std::optional<std::string>> get(std::string_view key) const override {
         std::string value;
-        auto status = db_->Get(uncached(), slice_of(key), &value);
+        auto status = db_->Get(rocksdb::ReadOptions(), slice_of(key), &value);
         if (status.IsNotFound()) return std::optional<std::string>();
         RETURN_IF_ERROR(status_of(status, directory_));
         return std::optional(std::move(value));
@@ -199,7 +192,7 @@ class RocksStore : public Store {
         // Without a bound, each scan would pass all the deleted rows that follow its prefix.
         const std::string end = end_of_prefix(prefix);
         const rocksdb::Slice bound(end);
-        rocksdb::ReadOptions bounded = uncached();
+        rocksdb::ReadOptions bounded;
         if (!end.empty()) bounded.iterate_upper_bound = &bound;
         std::unique_ptr<rocksdb::Iterator> at(db_->NewIterator(bounded));
         for (at->Seek(slice_of(prefix)); at->Valid(); at->Next()) {
