@@ -16,7 +16,7 @@ namespace {
 /// The leader proposes again what it hears nothing of, so there is no use in a longer wait.
 constexpr std::chrono::milliseconds kAlterPartitionTimeout{1000};
 /// The controller decides a request in one turn.
-constexpr size_t kMaxProposalsPerRequest = 2000;
+constexpr size_t kMaxProposalsPerRequest = 1000;
 
 Request::PartitionData wanted(const base::TopicPartition& id, const replica::Proposal& proposal) {
     Request::PartitionData out;

@@ -33,7 +33,7 @@ kafka::Outcome<Decision<int64_t>> register_broker(const State&, Registration, in
 kafka::Outcome<Decision<std::monostate>> fence_broker(const State&, base::BrokerId, int64_t epoch);
 
 /// Partitions that one step before a fencing changes.
-constexpr size_t kPartitionsPerFencingStep = 2000;
+constexpr size_t kPartitionsPerFencingStep = 1000;
 
 /// A part of what fencing a broker with many partitions changes, its leaderships first. Empty once
 /// the rest is small enough for fence_broker(). The broker stays in service, and no partition loses

@@ -16,7 +16,7 @@ namespace quorum {
 namespace {
 
 /// Of entries that are replayed at once: others get their turn on the shard in between.
-constexpr size_t kReplayBytes = 128 << 10;
+constexpr size_t kReplayBytes = 32 << 10;
 
 raft::Options with_identity(raft::Options options, const LogStore& log) {
     options.self = log.self();
