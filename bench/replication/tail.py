@@ -43,6 +43,7 @@ CLIENT_WARM_UP_SECONDS = (8, 8, 8, 8, 8)
 WITHOUT_IO_URING = (sys.executable, str(ROOT / "bench/common/without_io_uring.py"))
 STAGES = ("queue", "append", "sync", "followers", "response")
 BARE = "bare"
+ONE_REPLICA = "min.insync.replicas=1\n"
 
 Buckets = collections.Counter[tuple[str, float]]  # cumulative counts by stage and upper bound
 
@@ -55,12 +56,16 @@ class Case(NamedTuple):
     has_io_uring: bool = True
     is_secured: bool = False
     has_cloud_disks: bool = False
+    replicas: int = len(ALL)
 
 
 CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=true\n"), BARE: Case(20_000, 1),
          "moves": Case(20_000, moves_replicas=True), "no-io-uring": Case(20_000, has_io_uring=False),
          "secured": Case(20_000, is_secured=True),
          "few-partitions": Case(5000), "many-partitions": Case(5000, 1000),
+         # A third of the appends, for a machine whose cores the three nodes and the client would otherwise saturate.
+         "few-unreplicated": Case(5000, settings=ONE_REPLICA, replicas=1),
+         "many-unreplicated": Case(5000, 1000, settings=ONE_REPLICA, replicas=1),
          "few-on-cloud-disks": Case(5000, has_cloud_disks=True),
          "many-on-cloud-disks": Case(5000, 1000, has_cloud_disks=True)}
 
@@ -98,7 +103,7 @@ def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -
         if case.is_secured:
             nodes.security = Security(options.program, options.build / "bench/tail-keys")
         nodes.settle()
-        cluster = Cluster(nodes)
+        cluster = Cluster(nodes, case.replicas)
         cluster.start(case.settings)
         if case.partitions != PARTITIONS:
             cluster.create_topics(case.partitions)
@@ -135,10 +140,10 @@ def table(results: dict[str, list[Figures]]) -> str:
         return spread(values) if values else ""
 
     return markdown_table(
-        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", "Cores", "Moved, MB/s",
+        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", "Cores", "Client's cores", "Moved, MB/s",
          *(f"{stage}: p99 below" for stage in STAGES)],
         ([name, f"{CASES[name].rate:,}", f"{CASES[name].partitions:,}",
-          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", "cores", "moved_mb_per_s", *STAGES))]
+          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", "cores", "client_cores", "moved_mb_per_s", *STAGES))]
          for name, rounds in results.items()))
 
 

@@ -26,8 +26,8 @@ MAX_WAIT_SECONDS = 600  # the section's time limit expires first
 
 
 class Cluster:
-    def __init__(self, nodes: Nodes) -> None:
-        self.nodes, self.name = nodes, nodes.name
+    def __init__(self, nodes: Nodes, replicas: int = len(ALL)) -> None:
+        self.nodes, self.name, self.replicas = nodes, nodes.name, replicas
         self.topics: dict[str, int] = {}  # with their partition counts
         self.created = 0
         self.has_served = False  # any load, since its start
@@ -58,7 +58,7 @@ class Cluster:
     def create_topic(self, name: str, partitions: int) -> None:
         self.topics[name] = partitions
         with contextlib.closing(self.nodes.client(0)) as client:
-            until(lambda: client.create_topics([name], partitions, len(ALL)) in ([NONE], [TOPIC_EXISTS]),
+            until(lambda: client.create_topics([name], partitions, self.replicas) in ([NONE], [TOPIC_EXISTS]),
                   f"{self.name}: creating {name}", MAX_WAIT_SECONDS, pause=0.05)
 
     def wait_until_in_sync(self) -> None:
@@ -66,7 +66,8 @@ class Cluster:
             self.nodes.check()
             with contextlib.closing(self.nodes.client(node)) as client:
                 found = client.partitions(topic)[0]
-            return len(found) == self.topics[topic] and all(leader >= 0 and isr == len(ALL) for leader, isr in found)
+            return len(found) == self.topics[topic] and all(
+                leader >= 0 and isr == self.replicas for leader, isr in found)
 
         for topic, partitions in self.topics.items():
             until(lambda topic=topic: all(is_in_sync(node, topic) for node in ALL),  # type: ignore[misc]
