@@ -47,6 +47,7 @@ moldau_library(broker
         access/access.cc access/file_stamps.cc access/issuer_keys.cc access/jwks_endpoint.cc access/keys.cc
         access/passwords.cc access/revocation_file.cc access/scram_users.cc access/tokens.cc
         audit/cluster_changes.cc audit/event.cc audit/topic.cc audit/topic_changes.cc
+        faults/aimed_faults.cc faults/aimed_requests.cc faults/rule_files.cc
         console/balance.cc console/links.cc
         console/acls.cc console/body.cc console/charts.cc console/cluster.cc console/configs.cc console/console.cc
         console/controllers.cc console/groups.cc console/messages.cc console/offsets.cc console/produce.cc
@@ -71,7 +72,8 @@ moldau_library(broker
         membership/call_outcome.cc membership/clean_stop.cc membership/cluster_member.cc membership/controller_link.cc
         membership/directories.cc membership/formation.cc membership/health.cc membership/initial_users.cc
         membership/foreign_calls.cc membership/freeze_recovery.cc membership/node_reporter.cc
-        membership/link_faults.cc membership/node_security.cc membership/registration.cc membership/session.cc
+        membership/fault_file.cc membership/link_faults.cc
+        membership/node_security.cc membership/registration.cc membership/session.cc
         membership/link_symptoms.cc membership/slow_disk.cc membership/stalls.cc
         membership/peer_query.cc membership/recovery_guard.cc membership/recovery_plan.cc membership/stopped_node.cc
         metrics/doc.cc metrics/of_certificates.cc metrics/of_clients.cc metrics/of_controllers.cc metrics/of_groups.cc
@@ -95,7 +97,7 @@ moldau_library(broker
         backup/restore_progress.cc console/backups.cc
     APART ${console_files} network/request_limits.cc
     UNITS handlers network+requests+shard rpc
-    COLD_UNITS backup+link+registry+tiering console+metrics+monitor handlers+network+rpc
+    COLD_UNITS faults backup+link+registry+tiering console+metrics+monitor handlers+network+rpc
     DEPS
         backup kafka_client link_sync links schema_remote
         base proto_services io http transport kafka records config metadata store storage controller controller_rpc

@@ -58,7 +58,7 @@ moldau_library(cli
         commands/links/link.cc commands/links/link_checks.cc commands/links/link_cut_over.cc
         commands/links/link_reverse.cc
         commands/local/local.cc commands/local/local_links.cc commands/local/local_logs.cc
-        commands/local/local_scaling.cc commands/local/local_status.cc
+        commands/local/local_aim.cc commands/local/local_scaling.cc commands/local/local_status.cc
         commands/node/config.cc commands/node/config_explain.cc commands/node/config_migrate.cc commands/node/metrics.cc
         commands/node/serve.cc
         commands/records/consume.cc commands/records/produce.cc commands/records/transaction.cc

@@ -71,7 +71,7 @@ ROOMS = {
         ("audit", "backup_service", "replicas", "schema_registry", "services"),
         ("metrics", "peers"),
         ("monitor", "requests"),
-        ("handlers",),
+        ("faults", "handlers"),
         ("network",),
         ("rpc",),
         ("console", "link", "registry", "tiering"),

@@ -133,7 +133,7 @@ base::Status ClusterMember::connect() {
         if (image->features() != delta->base()->features()) update_roster();
     });
     if (const auto& file = settings_.cluster.fault_file; !file.empty()) {
-        ASSIGN_OR_RETURN(faults_, LinkFaults::start(home(), file, settings_.id.value,
+        ASSIGN_OR_RETURN(faults_, watch_link_faults(home(), file, settings_.id.value,
                                                     [this](const auto& nodes) { cut_off(nodes); }));
     }
     transport::Server::Options server;

@@ -148,7 +148,7 @@ class ClusterMember {
     quorum::Standing standing_;  // as logged
     std::unique_ptr<io::Timer> joining_;
     int rounds_without_leader_ = 0;
-    std::unique_ptr<LinkFaults> faults_;
+    std::unique_ptr<FaultFile> faults_;
     bool stopped_ = false;
 };
 

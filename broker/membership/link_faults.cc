@@ -2,10 +2,6 @@
 
 #include <sstream>
 
-#include <unistd.h>
-#include <cstdio>
-#include <fstream>
-#include "common/base/file.h"
 #include "spdlog/spdlog.h"
 
 namespace broker {
@@ -24,37 +20,15 @@ std::set<int32_t> cut_from(const std::string& faults, int32_t self) {
 
 }  // namespace
 
-base::Result<std::unique_ptr<LinkFaults>> LinkFaults::start(
+base::Result<std::unique_ptr<FaultFile>> watch_link_faults(
     io::Shard& shard, const std::string& file, int32_t self,
     std::function<void(const std::set<int32_t>&)> cut) {
-    std::unique_ptr<LinkFaults> out(new LinkFaults(file, self, std::move(cut)));
-    ASSIGN_OR_RETURN(out->watch_,
-                     io::FileWatch::start(shard, file, [faults = out.get()] { faults->look(); }));
-    shard.run([faults = out.get()] {
-        faults->write_receipt();
-        faults->look();
+    return FaultFile::watch(shard, file, self, [=, cut = std::move(cut)](const std::string& text) {
+        const auto nodes = cut_from(text, self);
+        cut(nodes);
+        spdlog::warn("simulated network partition from {} nodes (local.faults.file={})",
+                     nodes.size(), file);
     });
-    return out;
-}
-
-void LinkFaults::look() {
-    const std::string text = base::read_file(file_).value_or("");
-    if (text == seen_) return;
-    seen_ = text;
-    const auto cut = cut_from(seen_, self_);
-    cut_(cut);
-    spdlog::warn("simulated network partition from {} nodes (local.faults.file={})", cut.size(),
-                 file_);
-    write_receipt();
-}
-
-void LinkFaults::write_receipt() const {
-    const std::string path = receipt_path(file_, self_), temporary = path + ".new";
-    std::ofstream out(temporary);
-    out << getpid() << '\n' << seen_;
-    out.close();
-    if (!out || std::rename(temporary.c_str(), path.c_str()) != 0)
-        spdlog::warn("can't write {}, which `moldau local cut` waits for", path);
 }
 
 }  // namespace broker

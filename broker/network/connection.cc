@@ -4,6 +4,7 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include "broker/faults/aimed_faults.h"
 #include "broker/network/connection_slot.h"
 #include "broker/network/dispatch.h"
 #include "broker/requests/quotas.h"
@@ -263,7 +264,8 @@ void Connection::run(Pipeline<Response>::Slot ticket, Held held, io::MemoryHold 
         slot->allow_repeat(call->frame, request, std::move(response_memory));
     if (key == kafka::ApiKey::fetch)
         fetches_by_quota_ = has_quota(*call, rights::Quota::consumer_byte_rate);
-    dispatch(request, std::move(call), slot);
+    if (client_.faults == nullptr) dispatch(request, std::move(call), slot);
+    else client_.faults->intercept(request, std::move(call), slot, dispatch);
     slot->on_handler_returned();
 }
 

@@ -21,6 +21,8 @@
 
 namespace broker {
 
+class AimedFaults;
+
 /// The peer of a connection: a client, or another broker that relays for one.
 enum class Origin : uint8_t { client, broker };
 
@@ -33,6 +35,7 @@ struct ClientInfo {
     Passwords* passwords = nullptr;                // set with `logins`
     /// From the relaying broker. A direct client identifies itself in ApiVersions instead.
     config::ClientFamily family = config::ClientFamily::other;
+    AimedFaults* faults = nullptr;  // null unless the cluster is for tests
 };
 
 /// One client connection. Splits the stream into requests, dispatches each as soon as the earlier

@@ -28,9 +28,11 @@ constexpr Passwords::Limits kPlainLimits{.max_waiting = 4096, .max_per_address =
 
 }  // namespace
 
-Connections::Connections(Services& services, std::vector<std::unique_ptr<Local>>& locals)
+Connections::Connections(Services& services, std::vector<std::unique_ptr<Local>>& locals,
+                         AimedFaults* faults)
     : services_(services),
       locals_(locals),
+      faults_(faults),
       of_shard_(locals.size()),
       counts_(services.settings.quota_windows),
       passwords_(services.shards, kPlainLimits) {
@@ -49,7 +51,7 @@ void Connections::accept(std::unique_ptr<io::Stream> stream, const std::string& 
     auto& shard = stream->shard();
     const int descriptor = stream->descriptor();  // negative for a relayed connection
     const bool affordable = descriptor < 0 || io::leaves_enough_for_a_connection(descriptor);
-    ClientInfo client{.listener = listener};
+    ClientInfo client{.listener = listener, .faults = relayed == nullptr ? faults_ : nullptr};
     if (relayed != nullptr) {
         client.origin = Origin::broker;
         client.principal = relayed->principal;

@@ -23,7 +23,8 @@ namespace broker {
 /// the first.
 class Connections {
   public:
-    Connections(Services&, std::vector<std::unique_ptr<Local>>& locals);
+    /// The faults may be null.
+    Connections(Services&, std::vector<std::unique_ptr<Local>>& locals, AimedFaults*);
     ~Connections();
 
     /// Takes a new connection, or closes it if there are too many. No request is read before
@@ -87,6 +88,7 @@ class Connections {
 
     Services& services_;
     std::vector<std::unique_ptr<Local>>& locals_;
+    AimedFaults* const faults_;
     std::vector<OfShard> of_shard_;
     ConnectionCounts counts_;  // on the first shard
     Passwords passwords_;      // on the first shard

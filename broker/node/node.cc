@@ -229,7 +229,11 @@ base::Status Node::Parts::open_broker(BucketSetup bucket) {
     cluster_links = std::make_unique<linking::Links>(*services, locals);
     RETURN_IF_ERROR(open_backups());
     monitor->watch(*services, locals);
-    connections = std::make_unique<Connections>(*services, locals);
+    if (const auto& file = settings.cluster.fault_file; !file.empty()) {
+        ASSIGN_OR_RETURN(aimed_faults,
+                         AimedFaults::start(home(), *shards, file, settings.id.value));
+    }
+    connections = std::make_unique<Connections>(*services, locals, aimed_faults.get());
     lost_leaders = std::make_unique<LostLeaders>(
         home(), settings.id, [this](base::BrokerId id) { return member->gone(id); },
         [this](const LostLeader& lost) { connections->leader_lost(lost); });

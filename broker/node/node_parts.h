@@ -7,6 +7,7 @@
 
 #include "broker/access/access.h"
 #include "broker/backup/backups.h"
+#include "broker/faults/aimed_faults.h"
 #include "broker/handlers/producer_ids.h"
 #include "broker/link/links.h"
 #include "broker/membership/cluster_member.h"
@@ -143,6 +144,7 @@ class Node::Parts {
     std::unique_ptr<schemas::Listener> registry_listener;  // null: none is configured
     std::unique_ptr<linking::Links> cluster_links;
     std::unique_ptr<Backups> backups;
+    std::unique_ptr<AimedFaults> aimed_faults;  // null without local.faults.file
     std::unique_ptr<Connections> connections;
     std::unique_ptr<KafkaClient> console_client;
     std::unique_ptr<LostLeaders> lost_leaders;

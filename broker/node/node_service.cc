@@ -252,6 +252,7 @@ void Node::Parts::stop_registry() {
 base::Status Node::Parts::stop_broker() {
     constexpr std::chrono::seconds patience{5};
     constexpr std::chrono::seconds audit_timeout{1};
+    if (aimed_faults) aimed_faults->stop();
     // Once now: when all brokers stop together, the topic soon has no leader.
     if (audit_writer) audit_writer->flush(audit_timeout);
     // Others lead first, while this one still serves.

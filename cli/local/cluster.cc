@@ -17,6 +17,7 @@
 #include "cli/local/variables.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/output.h"
+#include "common/base/file.h"
 
 namespace cli::local {
 namespace {
@@ -104,8 +105,12 @@ std::vector<std::string> addresses(const Member& member, const std::string& vote
     std::string all = kafka;
     if (member.settings.controller_port != 0)
         all += ",CONTROLLER://" + address(member.settings.controller_port);
-    std::vector<std::string> out{"listeners=" + all, "advertised.listeners=" + kafka,
+    std::vector<std::string> out{"listeners=" + all,
                                  "http.listener=" + address(http_port(member.settings.port))};
+    // The user may have put a proxy in front of this broker.
+    const std::string properties = base::read_file(member.folder.properties_path()).value_or("");
+    if (property_value(properties, "advertised.listeners").empty())
+        out.push_back("advertised.listeners=" + kafka);
     if (const std::string registry = registry_address(member); !registry.empty())
         out.push_back("schema.registry.listener=" + registry);
     if (!voters.empty()) out.push_back("controller.quorum.voters=" + voters);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <chrono>
+#include "broker/faults/rule_files.h"
 #include "cli/local/folder.h"
 #include "common/base/status.h"
 
@@ -33,13 +34,23 @@ class Faults {
     /// Whether that changed anything.
     base::Result<bool> cut(Cut which) const;
     base::Result<bool> heal(Cut which) const;
+    /// Also disarms all rules.
     base::Status heal_all() const;
-    /// Waits until these brokers have applied the file, except those that are paused or down.
+
+    /// The aimed faults, which lie in a file beside this one.
+    broker::RuleFiles rule_files() const { return broker::RuleFiles(path_); }
+    std::vector<broker::ArmedRule> armed() const;
+    /// Returns the rule's id. kInvalidArgument: see kafka::parse_fault_rule().
+    base::Result<uint32_t> arm(const std::string& rule) const;
+    /// Releases the requests that the rule holds.
+    base::Status disarm(uint32_t id) const;
+
+    /// Waits until these brokers have applied both files, except those that are paused or down.
     base::Status wait_until_applied(const std::vector<BrokerFolder>&,
                                     std::chrono::steady_clock::time_point deadline) const;
 
   private:
-    bool is_pending_at(const BrokerFolder&) const;
+    static bool is_pending_at(const BrokerFolder&, const std::string& file);
     base::Status write(const std::vector<Cut>& cuts) const;
 
     std::string path_;

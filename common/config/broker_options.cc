@@ -284,7 +284,8 @@ std::vector<Option> network() {
             .without_effect("a broker waits for the controller as long as its client does"),
         string("local.faults.file", "",
                "For tests: a file that lists pairs of nodes whose network is cut, one `A B` per "
-               "line. Changes take effect immediately; moldau local cut writes it. Empty: none.")
+               "line. Changes take effect immediately; moldau local cut writes it. It also enables "
+               "the rules of moldau local aim, in a file beside it. Empty: none.")
             .own(),
         string("http.listener", ":9644",
                "Address for health, metrics and the console, as host:port; without a host, all "

@@ -7,6 +7,6 @@
 This package is separate from the client, so that neither pytest nor the `moldau` command has to import gRPC.
 """
 
-from moldau_broker.cluster import Cluster, ClusterError
+from moldau_broker.cluster import AimedFault, Cluster, ClusterError
 
-__all__ = ["Cluster", "ClusterError"]
+__all__ = ["AimedFault", "Cluster", "ClusterError"]

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import pathlib
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from moldau_broker.program import BUNDLED
@@ -35,14 +36,26 @@ def _settings(flag: str, values: Mapping[str, object]) -> list[str]:
     return [f"{flag}={key}={str(value).lower() if isinstance(value, bool) else value}" for key, value in values.items()]
 
 
+class AimedFault:
+    """A rule that `Cluster.aim()` has armed."""
+
+    def __init__(self, cluster: Cluster, rule_id: int) -> None:
+        self._cluster, self._id = cluster, rule_id
+
+    def wait_for_hit(self, timeout: float = 60) -> None:
+        """Returns once a request has hit the rule."""
+        self._cluster._local("aimed", f"--wait={self._id}", f"--timeout={timeout}")
+
+
 class Cluster:
     """Starts brokers 0 to `brokers` - 1 on free ports of localhost, and returns once all of them serve.
 
-    `options` are broker options, such as {"num.partitions": 6}. Each fault is in effect when its method returns; the
-    cluster's reaction, such as a leader election, follows later.
+    `options` are broker options, such as {"num.partitions": 6}. With `secure`, clients need the settings in the file
+    `command_config`. Each fault is in effect when its method returns; the cluster's reaction, such as a leader
+    election, follows later.
     """
 
-    def __init__(self, brokers: int = 3, options: Mapping[str, object] | None = None) -> None:
+    def __init__(self, brokers: int = 3, options: Mapping[str, object] | None = None, secure: bool = False) -> None:
         self._program = _find_program()
         # Variables meant for the application under test would configure the brokers, or select another cluster.
         self._environment = {name: value for name, value in os.environ.items()
@@ -58,11 +71,13 @@ class Cluster:
         os.register_at_fork(after_in_child=self._lifeline.close)
         try:
             nodes = self._local("start", "--detach", "--port=0", f"--brokers={brokers}", _TIMEOUT,
+                                *(["--secure"] if secure else []),
                                 *_settings("--set", {**_DEFAULT_OPTIONS, **(options or {})}))
         except BaseException:
             self.close()
             raise
         self.bootstrap_servers = ",".join(node["address"] for node in nodes)
+        self.command_config: str | None = nodes[0]["command_config"]
         self.grpc_servers = ",".join(node["grpc"] for node in nodes)
         self.schema_registry_url = ",".join(node["schema_registry"] for node in nodes if node["schema_registry"])
 
@@ -87,6 +102,28 @@ class Cluster:
         It times out if cuts or pauses keep the broker from a majority of the controllers."""
         self._local("start", broker, _TIMEOUT)
 
+    def restart(self, broker: int) -> None:
+        """Stops the broker cleanly, starts it again, and returns once it serves."""
+        self._local("restart", broker, _TIMEOUT)
+
+    def wait_until_in_sync(self, timeout: float = 60) -> None:
+        """Returns once all replicas are in sync. The cluster can then lose another broker."""
+        self._run("wait", "isr", *self._connection(), f"--timeout={timeout}")
+
+    @contextlib.contextmanager
+    def aim(self, rule: str) -> Iterator[AimedFault]:
+        """Arms a rule such as "close after Produce topic=orders" for a `with` block.
+
+        The end of the block releases the requests that the rule holds, and raises ClusterError if it has hit none."""
+        rule_id = self._local("aim", "--", rule)[0]["id"]
+        try:
+            yield AimedFault(self, rule_id)
+        except BaseException:
+            with contextlib.suppress(ClusterError):
+                self._local("disarm", rule_id)
+            raise
+        self._local("disarm", rule_id)
+
     def pause(self, broker: int, machine: bool = False) -> None:
         """Freezes the broker's process. With `machine`, its connections stay open however long that lasts."""
         self._local("pause", broker, *(["--machine"] if machine else []))
@@ -99,17 +136,23 @@ class Cluster:
         self._local("cut", broker, other)
 
     def heal(self, *brokers: int) -> None:
-        """Undoes the cut between two brokers; without arguments, all cuts."""
+        """Undoes the cut between two brokers; without arguments, all cuts and aimed faults."""
         self._local("heal", *brokers)
 
-    def create_topic(self, topic: str, partitions: int = 1, configs: Mapping[str, object] | None = None) -> None:
-        self._topic("create", f"--partitions={partitions}", *_settings("--config", configs or {}), "--", topic)
+    def create_topic(self, topic: str, partitions: int = 1, configs: Mapping[str, object] | None = None,
+                     replication_factor: int | None = None) -> None:
+        replicas = [] if replication_factor is None else [f"--replication-factor={replication_factor}"]
+        self._topic("create", f"--partitions={partitions}", *replicas, *_settings("--config", configs or {}),
+                    "--", topic)
 
     def leader(self, topic: str, partition: int = 0) -> int:
-        """The partition's leader, or -1 if it has none. Just after a fault, this may still be the old one."""
+        """The partition's leader, or -1 if it has none that runs. Just after a cut, this may still be the old one."""
+        running = {node["broker"] for node in self.status() if node["state"] == "running"}
+        if not running:
+            return -1
         for row in self._topic("describe", "--", topic)[0]["partitions"]:
             if row["partition"] == partition:
-                return int(row["leader"])
+                return int(row["leader"]) if row["leader"] in running else -1
         raise ClusterError(f"topic {topic} has no partition {partition}")
 
     def status(self) -> list[dict[str, Any]]:
@@ -124,9 +167,12 @@ class Cluster:
         return json.loads(self._run("local", verb, "--dir", self.directory, "-o", "json", *arguments))
 
     def _topic(self, verb: str, *arguments: object) -> Any:
+        return json.loads(self._run("topic", verb, *self._connection(), "-o", "json", *arguments))
+
+    def _connection(self) -> list[str]:
         # A broker that is cut off still responds, but with stale metadata.
         node = min(self.status(), key=lambda n: (n["state"] != "running", len(n["cut_from"]), not n["controller"]))
-        return json.loads(self._run("topic", verb, "-b", node["address"], "-o", "json", *arguments))
+        return ["-b", node["address"], *(["--command-config", self.command_config] if self.command_config else [])]
 
     def _run(self, *arguments: object) -> str:
         if self._lifeline.closed:

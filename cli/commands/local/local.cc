@@ -359,6 +359,7 @@ void add_local(CLI::App& app, Chosen& chosen) {
     add_local_logs(*local, chosen);
     add_local_scaling(*local, chosen);
     add_local_links(*local, chosen);
+    add_local_aim(*local, chosen);
 }
 
 }  // namespace cli

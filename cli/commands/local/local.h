@@ -27,5 +27,6 @@ void add_local_logs(CLI::App& local, Chosen& chosen);
 void add_local_status(CLI::App& local, Chosen& chosen);
 void add_local_scaling(CLI::App& local, Chosen& chosen);  // add and remove
 void add_local_links(CLI::App& local, Chosen& chosen);
+void add_local_aim(CLI::App& local, Chosen& chosen);  // also aimed and disarm
 
 }  // namespace cli

@@ -78,7 +78,8 @@ void add_local_links(CLI::App& local, Chosen& chosen) {
         add_command<HealLinks>(local, chosen, "heal", "Restore the network between two brokers");
     heal_options->link.directory.add_option(*heal);
     add_format_option(*heal, heal_options->link.common);
-    heal->add_option("ID", heal_options->link.ends, "The two brokers (default: all that are cut)")
+    heal->add_option("ID", heal_options->link.ends,
+                     "The two brokers (default: all that are cut, and all aimed faults)")
         ->expected(2)
         ->check(at_least(0));
 }

@@ -29,7 +29,17 @@ struct Status {
         const auto controller =
             find_controller ? local::active_controller(local::members(folders)) : std::nullopt;
         for (const BrokerFolder& folder : folders) add(folder, controller, cuts, table, json);
+        const auto armed = faults.armed();
+        for (Json& row : json) {
+            row["aimed_faults"] = Json::array();
+            for (const broker::ArmedRule& one : armed)
+                if (!one.rule.broker || row["broker"] == *one.rule.broker)
+                    row["aimed_faults"].push_back(one.text);
+        }
         print_table_or_json(format, table, json);
+        if (format == Format::json) return base::ok();
+        for (const broker::ArmedRule& one : armed)
+            std::printf("aimed fault %u is armed: %s\n", one.id, displayable(one.text).c_str());
         return base::ok();
     }
 

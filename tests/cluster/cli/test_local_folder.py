@@ -255,3 +255,11 @@ def test_logs_follow_a_broker_that_is_added(project):
             assert following.stdout.readline() == b"broker-1 | started\n"
         finally:
             following.terminate()
+
+
+def test_an_edited_address_is_advertised(cluster):
+    cluster.start()
+    with (cluster.folder / "broker-0/server.properties").open("a", encoding="utf-8") as properties:
+        properties.write("advertised.listeners=PLAINTEXT://127.0.0.1:1\n")
+    cluster.local("restart", 0)
+    assert "127.0.0.1:1 " in cluster("broker", "list").out

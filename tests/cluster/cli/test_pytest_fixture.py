@@ -12,6 +12,7 @@ from moldau_broker import Cluster, ClusterError
 
 from tests.harness.paths import BINARY, ROOT
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
+from tests.support import calls, wire
 
 KILLED_TEST = """
 import json, os, pathlib, signal, pytest
@@ -58,6 +59,32 @@ def test_faults_and_their_inverses(monkeypatch):
     assert are_gone(nodes)
     with pytest.raises(ClusterError, match="is closed"):
         cluster.start(0)
+
+
+def test_a_second_failover_and_an_outage():
+    with Cluster(secure=True) as cluster:
+        cluster.create_topic("orders", replication_factor=3)
+        cluster.restart(cluster.leader("orders"))
+        cluster.wait_until_in_sync()
+        first = cluster.leader("orders")
+        cluster.kill(first)
+        wait_until(lambda: cluster.leader("orders") != -1, "another broker leads")
+        cluster.kill(cluster.leader("orders"))
+        assert cluster.leader("orders") == -1
+        cluster.kill(next(node["broker"] for node in cluster.status() if node["state"] == "running"))
+        assert cluster.leader("orders") == -1
+
+
+def test_an_aimed_fault_must_hit():
+    with Cluster(brokers=1) as cluster:
+        port = int(cluster.bootstrap_servers.split(":")[1])
+        with cluster.aim("close before Metadata") as fault, wire.Connection(port) as connection:
+            with pytest.raises(ConnectionError):
+                calls.metadata(connection, "orders")
+            fault.wait_for_hit()
+        with pytest.raises(ClusterError, match="no request has hit"), cluster.aim("hold after EndTxn"):
+            pass
+        assert cluster.status()[0]["aimed_faults"] == []
 
 
 def test_a_killed_pytest_leaves_nothing_behind(tmp_path):
