@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "common/kafka/messages/describe_producers.h"
+#include "common/kafka/messages/init_producer_id.h"
 #include "common/metadata/internal_topics.h"
 #include "common/security/rights/acl.h"
 
@@ -167,6 +168,18 @@ base::Result<DescribedTransaction> describe_transaction(KafkaClient& client,
                                      "DESCRIBE on this TRANSACTIONAL_ID"));
         return std::move(found);
     });
+}
+
+base::Status fence_producer(KafkaClient& client, const DescribedTransaction& open) {
+    const std::string& id = open.transactional_id;
+    kafka::InitProducerIdRequest request;
+    request.transactional_id = id;
+    request.transaction_timeout_ms = open.transaction_timeout_ms;
+    ASSIGN_OR_RETURN(const auto response,
+                     client.call<kafka::InitProducerIdResponse>(
+                         client.coordinator(id, Coordinated::transactional_id), request));
+    return check_access(response.error_code, "can't abort the transaction of '" + id + "'",
+                        "WRITE on this TRANSACTIONAL_ID");
 }
 
 std::set<TopicPartition> partitions_of(const DescribedTransaction& txn) {

@@ -36,6 +36,9 @@ bool is_open(const DescribedTransaction&);
 /// kNotFound: there is no such transactional id.
 base::Result<DescribedTransaction> describe_transaction(KafkaClient&, const std::string& id);
 
+/// Aborts an ongoing transaction, as a new producer with the same transactional id would.
+base::Status fence_producer(KafkaClient&, const DescribedTransaction& open);
+
 std::set<TopicPartition> partitions_of(const DescribedTransaction&);
 
 /// An open transaction as a partition's leader reports it.

@@ -4,7 +4,7 @@ moldau_library(lab_checker
         checker/anomaly.cc checker/checker.cc checker/finals.cc checker/group_checks.cc checker/history.cc
         checker/history_files.cc checker/imitation.cc checker/key_checks.cc checker/outcome.cc checker/payload.cc
         checker/reads.cc checker/replica_checks.cc checker/replica_hash.cc checker/sends.cc checker/trace.cc
-        checker/client_waits.cc checker/queue_checks.cc checker/transaction_checks.cc
+        checker/client_waits.cc checker/output_checks.cc checker/queue_checks.cc checker/transaction_checks.cc
     DEPS base io storage absl::flat_hash_map)
 
 moldau_library(lab_load
@@ -12,8 +12,8 @@ moldau_library(lab_load
         load/churn.cc load/consume.cc load/consume_in_group.cc load/line_process.cc load/load.cc load/membership.cc
         load/native.cc load/produce.cc load/python.cc load/rd_sender.cc load/sender.cc load/shared.cc load/tally.cc
         load/transact.cc load/transactor.cc load/transform.cc
-        load/client_threads.cc load/heartbeat_member.cc load/queue.cc
-    DEPS lab_checker cli client_parts identity kafka records transport)
+        load/client_threads.cc load/heartbeat_member.cc load/program_records.cc load/queue.cc load/record_match.cc
+    DEPS lab_checker cli client_parts identity kafka records transport nlohmann_json::nlohmann_json)
 
 moldau_embed(lab_texts lab
     ../../common/base/theme/theme.css report/page.html report/report.css report/report.js
@@ -25,12 +25,13 @@ moldau_embed(lab_texts lab
     scenario/ready/controller-disk-hangs.lab scenario/ready/leader-cut-from-followers.lab
     scenario/ready/planned-moves.lab scenario/ready/process-frozen.lab scenario/ready/machine-frozen.lab
     scenario/ready/overloaded.lab scenario/ready/slow-dns.lab scenario/ready/bucket-down.lab
-    scenario/ready/all-disks-lost.lab)
+    scenario/ready/all-disks-lost.lab scenario/ready/program.lab)
 moldau_library(lab
     COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
-        cluster/placement.cc cluster/watch.cc cluster/offsets.cc
+        cluster/placement.cc cluster/watch.cc cluster/offsets.cc cluster/timeouts.cc
         commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
+        commands/outcome.cc commands/program.cc faults/local_rules.cc faults/program.cc
         faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
         faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
         faults/platform.cc faults/shim_time.cc faults/silence.cc faults/target.cc faults/linked_clusters.cc
@@ -38,10 +39,11 @@ moldau_library(lab
         live/live_view.cc live/picture.cc
         report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
         report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
-        report/write.cc report/avoidable_outage.cc
+        report/write.cc report/avoidable_outage.cc report/program_text.cc
         run/conductor.cc run/healing.cc run/judge.cc run/machine_monitor.cc run/recorder.cc run/replicas.cc
         run/resizing.cc run/results.cc run/runner.cc run/setup.cc run/target_selection.cc run/temporary_folder.cc
         run/bucket_steps.cc run/status_audit.cc run/status_watch.cc
+        run/client_steps.cc run/likely_mistakes.cc run/program_results.cc
         scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc scenario/random_scenario.cc
         scenario/drawing.cc scenario/mistakes.cc scenario/ready.cc scenario/vocabulary.cc scenario/words.cc
         shims/power_loss.cc
@@ -60,7 +62,7 @@ moldau_test(lab_test
     SOURCES
         checker/checker_test.cc checker/history_test.cc checker/imitation_test.cc checker/replica_hash_test.cc
         checker/failover_test.cc checker/group_checks_test.cc checker/transaction_checks_test.cc
-        checker/client_waits_test.cc checker/queue_checks_test.cc
+        checker/client_waits_test.cc checker/output_checks_test.cc checker/queue_checks_test.cc
     DEPS lab_checker lab_sim)
 
 moldau_test(lab_report_test

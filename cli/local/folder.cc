@@ -9,6 +9,7 @@
 #include <charconv>
 #include <chrono>
 #include <cstring>
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -165,13 +166,19 @@ uint64_t BrokerFolder::log_bytes() const {
 }
 
 std::string BrokerFolder::log_tail(uint64_t from, size_t lines) const {
-    std::ifstream in(log_path());
+    return tail_of(log_path(), from, lines);
+}
+
+std::string tail_of(const std::string& path, uint64_t from, size_t lines) {
+    std::ifstream in(path);
     in.seekg(static_cast<std::streamoff>(from));
-    std::vector<std::string> all;
-    for (std::string line; std::getline(in, line);) all.push_back(std::move(line));
+    std::deque<std::string> all;
+    for (std::string line; std::getline(in, line);) {
+        all.push_back(std::move(line));
+        if (all.size() > lines) all.pop_front();
+    }
     std::string out;
-    for (size_t i = all.size() - std::min(all.size(), lines); i < all.size(); ++i)
-        out += "\n" + all[i];
+    for (const std::string& line : all) out += "\n" + line;
     return out;
 }
 

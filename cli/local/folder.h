@@ -85,6 +85,9 @@ base::Result<std::vector<BrokerFolder>> find_brokers(const std::string& cluster_
 /// whose folder was lost, except the removed ones. Fails as find_brokers() does.
 base::Result<std::vector<BrokerFolder>> cluster_brokers(const std::string& cluster_path);
 
+/// The last lines of a file from byte `from` on. Each begins with a line break.
+std::string tail_of(const std::string& path, uint64_t from, size_t lines);
+
 /// Whether both exist, and are the same file or directory.
 bool is_same_file(const std::string& a, const std::string& b);
 

@@ -84,6 +84,12 @@ void RecordSender::flush() {
 }
 
 rd_kafka_resp_err_t RecordSender::enqueue(const InputRecord& record, int64_t line) {
+    void* const opaque = reinterpret_cast<void*>(line);  // NOLINT(performance-no-int-to-ptr)
+    return rd_produce(producer_, topic_, record, opaque);
+}
+
+rd_kafka_resp_err_t rd_produce(const RdKafka& producer, const std::string& topic,
+                               const InputRecord& record, void* opaque) {
     RdHeaders headers(record.headers.empty() ? nullptr
                                              : rd_kafka_headers_new(record.headers.size()));
     for (const auto& [name, value] : record.headers)
@@ -95,9 +101,8 @@ rd_kafka_resp_err_t RecordSender::enqueue(const InputRecord& record, int64_t lin
     const size_t value_size = size_or_zero(record.value);
     const char* const key = data_or_null(record.key);
     const size_t key_size = size_or_zero(record.key);
-    void* const opaque = reinterpret_cast<void*>(line);  // NOLINT(performance-no-int-to-ptr)
     const rd_kafka_resp_err_t error = rd_kafka_producev(
-        producer_.get(), RD_KAFKA_V_TOPIC(topic_.c_str()), RD_KAFKA_V_PARTITION(partition),
+        producer.get(), RD_KAFKA_V_TOPIC(topic.c_str()), RD_KAFKA_V_PARTITION(partition),
         RD_KAFKA_V_TIMESTAMP(timestamp), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
         RD_KAFKA_V_VALUE(value, value_size), RD_KAFKA_V_KEY(key, key_size),
         RD_KAFKA_V_HEADERS(headers.get()), RD_KAFKA_V_OPAQUE(opaque), RD_KAFKA_V_END);

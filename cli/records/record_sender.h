@@ -10,6 +10,10 @@
 
 namespace cli {
 
+/// Copies the record into the producer's queue. Its delivery report carries `opaque`.
+rd_kafka_resp_err_t rd_produce(const RdKafka& producer, const std::string& topic,
+                               const InputRecord&, void* opaque);
+
 /// The outcome of the records that have been sent.
 struct Deliveries {
     int64_t produced = 0;

@@ -11,7 +11,6 @@
 #include "cli/terminal/command.h"
 #include "cli/terminal/output.h"
 #include "common/io/shard.h"
-#include "common/kafka/messages/init_producer_id.h"
 #include "common/kafka/messages/write_txn_markers.h"
 
 namespace cli {
@@ -222,25 +221,12 @@ struct TransactionAbort {
                 if (aborted_start.value_or(start) != start)
                     return base::ok();  // a newer transaction
                 aborted_start = start;
-                return fence(client, found);
+                return fence_producer(client, found);
             }
             if (aborted_start && found.transaction_state != "CompleteCommit") return base::ok();
             return base::precondition("'" + id + "' has no open transaction: it is in state " +
                                       found.transaction_state);
         });
-    }
-
-    /// Fences the current producer, as a new producer with the same transactional id would.
-    static base::Status fence(KafkaClient& client, const DescribedTransaction& open) {
-        const std::string& id = open.transactional_id;
-        kafka::InitProducerIdRequest request;
-        request.transactional_id = id;
-        request.transaction_timeout_ms = open.transaction_timeout_ms;
-        ASSIGN_OR_RETURN(const auto response,
-                         client.call<kafka::InitProducerIdResponse>(
-                             client.coordinator(id, Coordinated::transactional_id), request));
-        return check_access(response.error_code, "can't abort the transaction of '" + id + "'",
-                            "WRITE on this TRANSACTIONAL_ID");
     }
 
     /// The outcome is already decided. Returns kAborted if the transaction may complete shortly.

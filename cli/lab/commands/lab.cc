@@ -213,6 +213,7 @@ void add_lab(CLI::App& app, cli::Chosen& chosen) {
         "lab", "See what happens when brokers fail, and check that nothing is lost");
     lab->require_subcommand(1);
     add_lab_run(*lab, chosen);
+    add_lab_test(*lab, chosen);
 
     auto [check, check_options] = cli::add_command<Check>(
         *lab, chosen, "check", "Check for lost, duplicated, reordered and other wrong messages");

@@ -1,17 +1,11 @@
-#include <cstdio>
 #include <filesystem>
 #include <nlohmann/json.hpp>
-#include <random>
 
 #include "absl/strings/str_join.h"
 #include "cli/lab/cluster/controllers.h"
 #include "cli/lab/commands/lab.h"
+#include "cli/lab/commands/outcome.h"
 #include "cli/lab/faults/packets.h"
-#include "cli/lab/report/avoidable_outage.h"
-#include "cli/lab/report/json.h"
-#include "cli/lab/report/summary.h"
-#include "cli/lab/report/verdict.h"
-#include "cli/lab/report/write.h"
 #include "cli/lab/run/runner.h"
 #include "cli/lab/scenario/random_scenario.h"
 #include "cli/terminal/client_arguments.h"
@@ -60,23 +54,12 @@ struct RunCommand {
     std::string client = "librdkafka";
     std::string report;
 
-    /// A run that could not be carried out is inconclusive, so it exits with Exit::usage.
-    base::Status run() const {
-        const auto settings = this->settings();
-        if (!settings.ok()) return cli::with_exit_code(cli::Exit::usage, settings.status());
-        const std::string directory = report.empty() ? "lab-report/" + settings->scenario.name +
-                                                           "-" + std::to_string(settings->seed)
-                                                     : report;
-        const auto finished = finish(*settings, directory);
-        if (!finished.ok()) return cli::with_exit_code(cli::Exit::usage, finished.status());
-        return report_result(*finished, directory);
-    }
+    base::Status run() const { return run_and_report(settings(), report, common.format); }
 
     base::Result<Settings> settings() const {
-        constexpr uint32_t max_seed = 1'000'000;  // short enough to type
         Settings settings{.minutes = minutes,
                           .ends_on_time = !faults.empty() && minutes > 0,
-                          .seed = seed.value_or(std::random_device{}() % max_seed)};
+                          .seed = seed.value_or(draw_seed())};
         if (!on.empty()) {
             ASSIGN_OR_RETURN(settings.platform, Platform::parse(on));
         }
@@ -89,14 +72,6 @@ struct RunCommand {
         settings.command = command(settings.seed);
         settings.keep = keep;
         return settings;
-    }
-
-    static base::Result<Finished> finish(const Settings& settings, const std::string& directory) {
-        RETURN_IF_ERROR(prepare_report(directory));
-        auto finished = run_scenario(settings);
-        std::error_code error;
-        if (!finished.ok()) fs::remove(directory, error);  // only if it is empty
-        return finished;
     }
 
     base::Result<Scenario> select_scenario(const Settings& settings) const {
@@ -139,51 +114,6 @@ struct RunCommand {
         add("--command-config",
             is_file || common.command_config.empty() ? common.command_config : "FILE");
         return out;
-    }
-
-    /// The verdict determines the exit code even if the report can't be written.
-    base::Status report_result(const Finished& finished, const std::string& directory) const {
-        const Run& run = finished.run;
-        base::Status written = write_report(run, directory);
-        if (common.format == cli::Format::json) {
-            std::fputs(run_json(run).c_str(), stdout);
-        } else {
-            std::printf("%s\n", headline(run).c_str());
-            for (const RiskySetting& one : run.risky_settings)
-                std::printf("  cause   %s: %s\n", one.setting.c_str(), one.explanation.c_str());
-            std::printf("  outage  avoidable: %s (%s)\n",
-                        avoidable_total_text(run.avoidable_outage).c_str(),
-                        avoidable_detail_text(run.avoidable_outage).c_str());
-            for (const Cause cause : {Cause::unknown, Cause::machine})
-                if (const std::string note = outages_text(run, cause); !note.empty())
-                    std::printf("  note    %s\n", note.c_str());
-            for (const ClientRun& one : run.clients)
-                std::printf("  client  %s\n", client_text(one).c_str());
-            std::error_code error;
-            if (written.ok())
-                std::printf(
-                    "  report  %s\n",
-                    (fs::absolute(directory, error) / "report.html").lexically_normal().c_str());
-            std::printf("  again   %s\n", run.command.c_str());
-            if (!finished.kept.empty()) std::printf("  logs    %s\n", finished.kept.c_str());
-        }
-        if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
-            written.Update(base::internal("the output could not be written"));
-        const auto ending = [&](cli::Exit code, const std::string& reason) {
-            const std::string write_error = written.ok() ? "" : "\n" + base::message(written);
-            return cli::with_exit_code(code, base::precondition(reason + write_error));
-        };
-        switch (run.verdict) {
-            case Verdict::kept:
-                return written.ok() ? written : cli::with_exit_code(cli::Exit::usage, written);
-            case Verdict::broken:
-                return ending(cli::Exit::error, run.why);
-            case Verdict::missed:
-                return ending(cli::Exit::unmet, run.why);
-            case Verdict::invalid:
-                break;
-        }
-        return ending(cli::Exit::usage, "the run says nothing: " + run.why);
     }
 };
 

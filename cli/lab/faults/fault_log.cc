@@ -28,6 +28,7 @@ void FaultLog::on_action(const ActionRequest& request, double now) {
         case FaultAction::free_network:
         case FaultAction::free_bandwidth:
         case FaultAction::reconfigure:
+        case FaultAction::disarm:
         case FaultAction::add:
             return undo(request, request.action, now);
         case FaultAction::launch:

@@ -16,7 +16,7 @@ TEST(FaultLogTest, EveryFaultEndsWithItsInverse) {
         const ActionRequest request{verb.action, {1}, {}, 5};
         const auto back = inverse_of(request);
         EXPECT_TRUE(back || !can_be_timed(verb.verb)) << verb.text;
-        if (!back || verb.verb == Verb::disconnect_bucket) continue;
+        if (!back || verb.verb == Verb::disconnect_bucket || needs_program(verb.verb)) continue;
         FaultLog log;
         log.on_action(request, 1);
         log.on_action(*back, 2);

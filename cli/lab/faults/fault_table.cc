@@ -36,6 +36,18 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
         case FaultAction::misconfigure:
             request.action = FaultAction::reconfigure;
             break;
+        case FaultAction::aim:
+            request.action = FaultAction::disarm;
+            break;
+        case FaultAction::kill_program:
+        case FaultAction::stop_program:
+            request.action = FaultAction::start_program;
+            break;
+        case FaultAction::replace_program:
+            request.action = FaultAction::resume_program;
+            break;
+        case FaultAction::expire_sessions:
+        case FaultAction::trim_input:
         case FaultAction::launch:
         case FaultAction::back_up_disk:
         case FaultAction::back_up_cluster:

@@ -317,7 +317,7 @@ base::Status LocalCluster::check_for_crashes() {
     for (const cli::local::Member& one : members_) {
         const int32_t id = one.folder.id();
         if (absent_.contains(id) || one.folder.process() || may_end_.contains(id) ||
-            probe_failures_.contains(id) || has_refused_damage(id))
+            probe_failures_.contains(id) || has_refused_damage(id) || was_killed_by_rule(id))
             continue;
         may_end_.insert(id);
         reap();
@@ -522,6 +522,18 @@ base::Status LocalCluster::dispatch(const ActionRequest& request) {
         case FaultAction::cancel_decommission:
         case FaultAction::unregister:
             return run_broker_command(request);
+        case FaultAction::aim:
+            return aim(request);
+        case FaultAction::disarm:
+            return disarm(request);
+        case FaultAction::start_program:
+        case FaultAction::kill_program:
+        case FaultAction::stop_program:
+        case FaultAction::replace_program:
+        case FaultAction::resume_program:
+        case FaultAction::expire_sessions:
+        case FaultAction::trim_input:
+            break;  // Program executes these
     }
     return base::ok();
 }

@@ -58,6 +58,7 @@ class LocalCluster : public Target {
     std::vector<int32_t> absent() const override { return {absent_.begin(), absent_.end()}; }
     base::Status check_for_crashes() override;
     std::optional<bool> has_hit_fault(FaultAction, int32_t broker) const override;
+    uint64_t hits_of(const std::string& rule) const override;
     bool is_led() const override;
     base::Result<bool> is_settled(bool in_sync) override;
     std::string unsettled() const override { return unsettled_; }
@@ -144,6 +145,12 @@ class LocalCluster : public Target {
     /// Appends the arguments that connect a command to the cluster.
     std::vector<std::string> as_client(std::vector<std::string> arguments) const;
 
+    // In local_rules.cc.
+    base::Status aim(const ActionRequest&);
+    base::Status disarm(const ActionRequest&);
+    base::Status wait_until_rules_apply() const;
+    bool was_killed_by_rule(int32_t broker) const;
+
     // In local_bucket.cc.
     std::string bucket_path() const { return path_ + "/bucket"; }
     base::Status create_bucket();
@@ -178,9 +185,10 @@ class LocalCluster : public Target {
     std::set<int32_t> unready_;                        // launched, and not yet seen to serve
     std::set<int32_t> damaged_;  // or restored, until the cluster has recovered
     std::map<int32_t, Silence> silences_;
-    std::string topic_id_;               // of the topic whose segments are damaged
-    int bursts_ = 0;                     // each uses a new topic
-    size_t bucket_failures_before_ = 0;  // logged before its last outage
+    std::multimap<std::string, uint32_t> rules_;  // the ids of the armed ones, by their text
+    std::string topic_id_;                        // of the topic whose segments are damaged
+    int bursts_ = 0;                              // each uses a new topic
+    size_t bucket_failures_before_ = 0;           // logged before its last outage
     Offsets ends_before_backup_;
     std::map<pid_t, int> exit_statuses_;  // from waitpid()
     std::mt19937_64 random_;

@@ -30,7 +30,7 @@ struct ActionRequest {
     int megabytes = 0;  // the size of a bulk
     int bytes = 0;  // per second on a slow network, or the size of the largest packet that passes
     Damage damage = Damage::flip_tail;
-    std::string option{};  // key=value
+    std::string option{};  // key=value, or the rule of an aimed fault
     /// Receives a description of any random choice that was made, or a command's response. May be
     /// empty.
     std::function<void(const std::string&)> on_detail{};
@@ -79,6 +79,8 @@ class Target {
     virtual std::optional<bool> has_hit_fault(FaultAction, int32_t /*broker*/) const {
         return std::nullopt;
     }
+    /// The number of requests that an armed rule has hit.
+    virtual uint64_t hits_of(const std::string& /*rule*/) const { return 0; }
     /// Whether every partition of any topic has a running leader, if most of its replicas run.
     virtual bool is_led() const { return true; }
     /// Whether the cluster has recovered, given whether the load's replicas are `in_sync`. It is

@@ -3,6 +3,7 @@
 #include <memory>
 #include <thread>
 
+#include "cli/lab/checker/payload.h"
 #include "cli/lab/load/client_threads.h"
 #include "cli/lab/load/native.h"
 #include "cli/lab/load/python.h"
@@ -45,12 +46,26 @@ class RdReader final : public Reader {
         if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) positions_[number] = message->offset;
         if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return;
         if (limit_ != nullptr && message->offset >= (*limit_)[number].second) return;
-        record_message(shared_, process_, op_, read_message(number, *message));
+        if (shared_.options.program) record_program_input(number, *message);
+        else record_message(shared_, process_, op_, read_message(number, *message));
         positions_[number] = message->offset + 1;
     }
     int64_t position(uint32_t partition) const override { return positions_[partition]; }
 
   private:
+    /// The checker gets the payload that the only producer of a plain load would have sent.
+    void record_program_input(uint32_t number, const rd_kafka_message_t& message) {
+        const auto index = shared_.options.program->find_input(cli::rd_record(message));
+        if (!index) return;  // the program has written it
+        const Partition& from = shared_.partitions[number];
+        const base::Bytes payload = encode_payload({.run = shared_.options.run,
+                                                    .value = {0, *index},
+                                                    .partition = from.number,
+                                                    .topic = from.topic},
+                                                   0);
+        record_message(shared_, process_, op_, {number, message.offset, {}, base::View(payload)});
+    }
+
     Shared& shared_;
     uint32_t process_;
     Op op_;
@@ -150,6 +165,24 @@ void consume(Shared& shared, uint32_t process) {
     } else {
         shared.log("process " + std::to_string(process) + " has not read everything in time");
         if (shared.options.native) ++shared.stuck;
+    }
+    begin_closing();
+}
+
+void read_program_output(Shared& shared, uint32_t /*process*/) {
+    ProgramRecords& program = *shared.options.program;
+    const cli::RdKafka consumer = make_consumer(shared);
+    const cli::RdPartitions list(rd_kafka_topic_partition_list_new(program.setup().partitions));
+    for (int32_t i = 0; i < program.setup().partitions; ++i)
+        cli::rd_add(list, {program.setup().output_topic, i}, 0);
+    CHECK(rd_kafka_assign(consumer.get(), list.get()) == RD_KAFKA_RESP_ERR_NO_ERROR);
+    // The program has stopped by the time of `end`, but its last records may be on their way.
+    constexpr int last_idle_polls = 10;
+    for (int idle_polls = 0; !shared.given_up && idle_polls < last_idle_polls;) {
+        const cli::RdMessage message(rd_kafka_consumer_poll(consumer.get(), wait_ms));
+        if (message && message->err == RD_KAFKA_RESP_ERR_NO_ERROR)
+            program.add_output(cli::rd_record(*message), monotonic_ns());
+        else if (shared.end) ++idle_polls;
     }
     begin_closing();
 }

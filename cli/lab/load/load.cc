@@ -63,6 +63,7 @@ std::vector<Role> roles_of(const Shared& shared) {
          3},
         {"share-member", own, 3 * all_types, consume_queue, Stage::runs_to_end, 0, 4},
         {"dead-letter-reader", librdkafka, all_types, finish_queue, Stage::runs_to_end, 0, 4},
+        {"output-reader", librdkafka, o.program ? 1U : 0U, read_program_output, Stage::runs_to_end},
         {"admin", librdkafka, o.churn ? 1U : 0U, churn, Stage::runs_to_end},
     };
 }

@@ -37,6 +37,7 @@ class Load {
     /// The durations of partition stalls since the last call, measured as in the report.
     Histogram take_pauses() { return shared_->pauses.take(); }
 
+    void stop_sending() { shared_->no_more_sends = true; }
     /// Stops producing, lets all clients read to the end, and then reads everything once more.
     /// `done` is called after each phase. Returns false if not everything could be read in time.
     /// A client that outlasts its timeout by far is abandoned, and counts as stuck.

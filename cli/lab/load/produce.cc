@@ -18,7 +18,10 @@ void produce(Shared& shared, uint32_t process) {
             }
             // Consecutive values for one partition produce batches of more than one record.
             constexpr uint64_t run_length = 5;
-            sender->send(partitions[(process + counter / run_length) % partitions.size()]);
+            const auto& program = shared.options.program;
+            sender->send(program
+                             ? static_cast<uint32_t>(program->add_input())
+                             : partitions[(process + counter / run_length) % partitions.size()]);
             pace.count_one();
             sender->poll(0);
         }

@@ -4,6 +4,7 @@
 
 #include "cli/lab/checker/outcome.h"
 #include "cli/lab/load/client_threads.h"
+#include "cli/records/record_sender.h"
 
 namespace lab::load {
 namespace {
@@ -59,6 +60,12 @@ bool RdSender::broken() const {
 }
 
 void RdSender::produce(Ticket* ticket, const Partition& to, base::Bytes key, base::Bytes value) {
+    if (const auto& program = shared_.options.program) {
+        const auto error =
+            cli::rd_produce(client_, to.topic, program->input(ticket->counter), ticket);
+        if (error != RD_KAFKA_RESP_ERR_NO_ERROR) finish_send(ticket, Phase::fail, -1, error);
+        return;
+    }
     void* const value_at = value.empty() ? nullptr : value.data();
     void* const key_at = key.empty() ? nullptr : key.data();
     // NOLINTBEGIN: librdkafka's variadic interface

@@ -54,6 +54,8 @@ void Sender::finish_send(Ticket* ticket, Phase phase, int64_t offset, int code) 
     const int64_t now_ns = monotonic_ns();
     const int64_t waited_ns = shared_.tallies[ticket->partition].count_response(phase, now_ns);
     if (waited_ns >= least_gap_ns) shared_.pauses.add(waited_ns);
+    if (phase == Phase::ok && shared_.options.program)
+        shared_.options.program->acknowledge(ticket->counter, offset);
     if (phase == Phase::ok) shared_.latencies.add(now_ns - ticket->sent_ns);
     delete ticket;
     --pending_;

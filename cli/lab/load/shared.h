@@ -13,6 +13,7 @@
 
 #include "cli/client/rdkafka.h"
 #include "cli/lab/checker/history_files.h"
+#include "cli/lab/load/program_records.h"
 #include "cli/lab/load/tally.h"
 #include "cli/terminal/common.h"
 #include "common/base/bytes.h"
@@ -79,7 +80,11 @@ struct Options {
     bool removal = false;          // retention or DeleteRecords may remove old records
     std::vector<std::string> set;  // key=value for every client
     bool verbose = true;           // logs the clients' errors to standard error
+    /// If set, one producer sends these records to the first topic, for a user's program.
+    std::shared_ptr<ProgramRecords> program;
 
+    /// The name of the first topic in reports.
+    std::string shown_topic() const { return program ? topics.front() : "lab"; }
     /// The name of the group whose members are of that kind.
     std::string group(const std::string& kind) const;
 };
@@ -155,6 +160,8 @@ void write_keys(Shared&, uint32_t process);
 void transform(Shared&, uint32_t process);
 /// Reads every partition from its start, and stops at `ends` after `read_all`.
 void consume(Shared&, uint32_t process);
+/// Collects the committed output of a user's program.
+void read_program_output(Shared&, uint32_t process);
 /// Consumes as a member of the group, and commits its offsets.
 void consume_in_group(Shared&, uint32_t process);
 /// The same in a group of both protocols, as a member of the classic one or of KIP-848.

@@ -48,13 +48,20 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Setup, acks, rate, client, topic
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RiskySetting, setting, explanation)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Placement, replica_spread, leader_spread,
                                                 under_replicated)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ProgramFinding, anomaly, faults, at, likely_mistake,
+                                                records)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ProgramRun, command, input, output, match,
+                                                allows_duplicates, allows_any_order, checked,
+                                                before_start, trimmed, unprocessed, missing,
+                                                out_of_order, doubled, unmatched, exits, hangs,
+                                                findings)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Run, scenario, text, command, cluster, began, seed,
                                                 seconds, verdict, why, brokers, steps, partitions,
                                                 latencies, slice_seconds, whole, faults,
                                                 expectations, anomalies, anomaly_count, lost,
                                                 committed, placement, setup, machine,
                                                 risky_settings, not_copied, clients, restored,
-                                                voters, broker_faults, avoidable_outage)
+                                                voters, broker_faults, avoidable_outage, program)
 
 std::string run_json(const Run& run) {
     return nlohmann::json(run).dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";

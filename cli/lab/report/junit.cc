@@ -4,6 +4,7 @@
 
 #include "cli/lab/report/html.h"
 #include "cli/lab/report/numbers.h"
+#include "cli/lab/report/program_text.h"
 #include "cli/lab/report/verdict.h"
 
 namespace lab {
@@ -18,6 +19,8 @@ Html promises(const Run& run) {
     if (run.verdict == Verdict::invalid) return html("<error message=\"{}\"/>", run.why);
     if (run.verdict != Verdict::broken) return {};
     Html records;
+    for (const ProgramFinding& one : run.program.findings)
+        records += html("{}. {}\n", finding_text(one), one.likely_mistake);
     for (const Violation& one : run.anomalies) records += html("{}\n", sentence(one));
     return html("<failure message=\"{}\">{}</failure>", headline(run), records);
 }

@@ -1,6 +1,7 @@
 #include "cli/lab/report/page.h"
 
 #include "absl/strings/escaping.h"
+#include "cli/lab/report/program_text.h"
 #include "cli/lab/report/sections.h"
 #include "cli/lab/report/timeline.h"
 #include "cli/lab/report/verdict.h"
@@ -28,13 +29,13 @@ std::string page(std::string_view title, const Html& body) {
 
 std::string run_page(const Run& run) {
     Html body = verdict_section(run);
-    body += summary_section(run);
+    body += has_program(run) ? program_section(run) : summary_section(run);
     body += timeline_section(run);
     body += anomalies_section(run);
     body += expectations_section(run);
-    body += clients_section(run);
-    body += faults_section(run);
-    body += partitions_section(run);
+    // With a program, these would describe only the lab's producer of the input.
+    if (!has_program(run))
+        body += clients_section(run) + faults_section(run) + partitions_section(run);
     body += repeat_section(run);
     return page(run.scenario + ": " + headline(run), body);
 }

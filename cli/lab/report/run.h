@@ -156,9 +156,33 @@ struct Placement {
     int64_t under_replicated = -1;  // partitions
 };
 
+/// The records with one anomaly that a program has caused after the same faults.
+struct ProgramFinding {
+    std::string anomaly;              // "missing", "doubled" or "out of order"
+    std::vector<std::string> faults;  // Step::text of those that were active together; may be none
+    double at = -1;                   // when the output first showed it
+    std::string likely_mistake;
+    std::vector<std::string> records;  // the id of each
+};
+
+/// The program of `moldau lab test`. Its command is empty in other runs.
+struct ProgramRun {
+    std::string command, input, output;
+    std::string match;  // "key", "header trace" or "field order.id"
+    bool allows_duplicates = false, allows_any_order = false;
+    /// Records of the input; see OutputReport.
+    uint64_t checked = 0, before_start = 0, trimmed = 0, unprocessed = 0;
+    uint64_t missing = 0, out_of_order = 0;
+    uint64_t doubled = 0;    // surplus outputs, even if they are allowed
+    uint64_t unmatched = 0;  // outputs without the id of an input
+    uint32_t exits = 0;      // after which the lab started it again
+    uint32_t hangs = 0;      // after which the lab killed it, and started it again
+    std::vector<ProgramFinding> findings;
+};
+
 enum class Verdict : uint8_t {
     kept,     // exit code 0
-    broken,   // 1: the cluster broke a promise
+    broken,   // 1: the cluster or the user's program broke a promise
     invalid,  // 2: the run is inconclusive; see `why`
     missed,   // 3: an expectation was missed
 };
@@ -198,6 +222,7 @@ struct Run {
     Setup setup;
     Machine machine;
     std::vector<RiskySetting> risky_settings;  // only if records were lost
+    ProgramRun program;
 };
 
 }  // namespace lab

@@ -5,6 +5,7 @@
 #include "cli/lab/report/avoidable_outage.h"
 #include "cli/lab/report/numbers.h"
 #include "cli/lab/report/outages.h"
+#include "cli/lab/report/program_text.h"
 #include "cli/lab/report/summary.h"
 #include "cli/lab/report/timeline.h"
 #include "cli/lab/report/verdict.h"
@@ -159,10 +160,35 @@ Html folded(size_t count, std::string_view what, const Html& all) {
     return html("<details><summary>All {} {}</summary>\n{}</details>\n", count, what, all);
 }
 
-}  // namespace
+Html program_numbers(const ProgramRun& program) {
+    const auto number = [&](std::string_view name, uint64_t count, bool is_allowed) {
+        if (program.checked == 0) return key_number(name, "–", "nothing was checked");
+        if (is_allowed) return key_number(name, count_text(count), "allowed");
+        return key_number(name, count_text(count), "of " + count_text(program.checked),
+                          count > 0 ? "bad" : "good");
+    };
+    return number("Missing", program.missing, false) +
+           number("Doubled", program.doubled, program.allows_duplicates) +
+           (program.allows_any_order ? Html{}
+                                     : number("Out of order", program.out_of_order, false)) +
+           key_number("Restarts", count_text(program.exits + program.hangs),
+                      "after it exited or hung", program.hangs > 0 ? "warn" : "");
+}
 
-Html verdict_section(const Run& run) {
-    const std::string_view css_class = verdict_class(run.verdict);
+Html finding_card(const ProgramRun& program, const ProgramFinding& one) {
+    constexpr size_t shown_records = 12;
+    const std::string all = finding_records_text(program, one, one.records.size());
+    return html(
+        "<article class=\"panel\">\n<h3>{}</h3>\n<p><strong>Likely mistake:</strong> {}</p>\n"
+        "<p class=\"muted\">First seen after {}: {}.</p>\n{}</article>\n",
+        finding_text(one), one.likely_mistake, time_text(one.at),
+        finding_records_text(program, one, shown_records),
+        one.records.size() > shown_records
+            ? folded(one.records.size(), "records", html("<p>{}</p>\n", all))
+            : Html{});
+}
+
+Html cluster_numbers(const Run& run) {
     Html numbers = lost_number(run);
     if (run.not_copied >= 0)
         numbers += key_number("Not copied", count_text(static_cast<uint64_t>(run.not_copied)),
@@ -173,7 +199,26 @@ Html verdict_section(const Run& run) {
                           avoidable_detail_text(run.avoidable_outage));
     numbers += key_number("Latency, p99", latency_text(run.whole.p99_ms),
                           "longest " + latency_text(run.whole.max_ms));
-    numbers += recovery_number(run);
+    return numbers + recovery_number(run);
+}
+
+}  // namespace
+
+Html program_section(const Run& run) {
+    const ProgramRun& program = run.program;
+    Html out =
+        html("<p><code>{}</code> read {} and wrote {}. Records were matched by their {}.</p>\n",
+             program.command, program.input, program.output, program.match);
+    for (const std::string& note : program_notes(program)) out += html("<p>{}</p>\n", note);
+    Html cards;
+    for (const ProgramFinding& one : program.findings) cards += finding_card(program, one);
+    return html("<section>\n<h2>The program</h2>\n{}<div class=\"cards\">\n{}</div>\n</section>\n",
+                out, cards);
+}
+
+Html verdict_section(const Run& run) {
+    const std::string_view css_class = verdict_class(run.verdict);
+    const Html numbers = has_program(run) ? program_numbers(run.program) : cluster_numbers(run);
     return html(
         "<header>\n<p class=\"brand\">Moldau <span>failover lab</span></p>\n"
         "<p class=\"muted\">{}, {}</p>\n</header>\n"

@@ -9,6 +9,7 @@ namespace lab {
 /// The result in one sentence, and the key numbers.
 Html verdict_section(const Run&);
 /// The set-up, the faults and their effects, in words.
+Html program_section(const Run&);
 Html summary_section(const Run&);
 /// The steps, and their effect on each partition.
 Html timeline_section(const Run&, std::string_view heading = "What happened");

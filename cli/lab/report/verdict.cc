@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/lab/report/numbers.h"
+#include "cli/lab/report/program_text.h"
 
 namespace lab {
 namespace {
@@ -92,6 +93,10 @@ std::string_view verdict_text(Verdict verdict) {
 }
 
 std::string headline(const Run& run) {
+    // If the cluster has lost records, the program is not to blame.
+    if (has_program(run) && run.lost <= 0 &&
+        (run.verdict == Verdict::kept || !run.program.findings.empty()))
+        return program_headline(run);
     switch (run.verdict) {
         case Verdict::broken:
             return losses(run);

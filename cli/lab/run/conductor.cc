@@ -23,7 +23,8 @@ using Clock = std::chrono::steady_clock;
 Conductor::Conductor(const Scenario& scenario, Target& target,
                      const std::vector<Watch::Broker>& brokers, const Watch& watch,
                      const load::Shared& load, Recorder& recorder, LiveView& screen,
-                     cli::Signals& signals, base::Function<base::Status()> replace_cluster)
+                     cli::Signals& signals, base::Function<base::Status()> replace_cluster,
+                     Program* program)
     : scenario_(scenario),
       target_(target),
       brokers_(brokers),
@@ -32,7 +33,8 @@ Conductor::Conductor(const Scenario& scenario, Target& target,
       recorder_(recorder),
       screen_(screen),
       signals_(signals),
-      replace_cluster_(std::move(replace_cluster)) {}
+      replace_cluster_(std::move(replace_cluster)),
+      program_(program) {}
 
 base::Status Conductor::check_actions(const Scenario& scenario, const Target& target) {
     for (const Instruction& one : scenario.instructions)
@@ -143,7 +145,10 @@ base::Status Conductor::dispatch(const Instruction& line) {
             return wait_for_moves(line.seconds);
         case Verb::wait_balanced:
             return wait_until_balanced(line.seconds);
+        case Verb::wait_processed:
+            return wait_until_processed(program_->records().progress().inputs + 1, line.seconds);
         default:
+            if (line.verb == Verb::aim || needs_program(line.verb)) return inject_at_clients(line);
             return changes_brokers(line.verb) ? resize(line) : inject(line);
     }
 }
@@ -159,6 +164,7 @@ base::Status Conductor::wait_until(base::Function<bool()> reached, double second
     // Only then does every majority of the replicas have all acknowledged records.
     const bool must_be_led = !target_.is_external() && 2 * scenario_.min_isr > scenario_.replicas;
     while (!reached()) {
+        if (program_ != nullptr) RETURN_IF_ERROR(supervise_program());
         if (must_be_led)
             leaderless_.observe(recorder_.now(), watch_.now(), healthy_brokers(), voters());
         if (all_in_sync(watch_.now())) fault_log_.on_in_sync(recorder_.now());
@@ -217,6 +223,7 @@ base::Status Conductor::wait_for_progress(double seconds) {
 }
 
 base::Status Conductor::perform(const ActionRequest& request) {
+    if (acts_on_program(request.action)) return program_->execute(request.action);
     fault_log_.on_action(request, recorder_.now());
     return target_.execute(request);
 }

@@ -6,6 +6,7 @@
 
 #include "cli/lab/cluster/watch.h"
 #include "cli/lab/faults/fault_log.h"
+#include "cli/lab/faults/program.h"
 #include "cli/lab/faults/target.h"
 #include "cli/lab/run/recorder.h"
 #include "cli/lab/scenario/scenario.h"
@@ -18,10 +19,10 @@ namespace lab {
 /// Executes a scenario line by line, and verifies that each fault takes effect.
 class Conductor {
   public:
-    /// The brokers include those that the scenario adds later.
+    /// The brokers include those that the scenario adds later. The program may be null.
     Conductor(const Scenario&, Target&, const std::vector<Watch::Broker>&, const Watch&,
               const load::Shared& load, Recorder&, LiveView&, cli::Signals&,
-              base::Function<base::Status()> replace_cluster);
+              base::Function<base::Status()> replace_cluster, Program*);
 
     /// Executes all lines, and repeats them until `min_seconds` have passed. With `ends_on_time` it
     /// stops at that time even in mid-scenario, as soon as no fault is active. After each pass it
@@ -38,6 +39,8 @@ class Conductor {
     /// kFailedPrecondition otherwise, with a list of those that do.
     static base::Status check_selectors(const Scenario&, const std::vector<Watch::Broker>&,
                                         cli::KafkaClient&);
+    /// After run(), once the input has ended. Its errors are those of run().
+    base::Status wait_for_last_outputs();
     const std::vector<Step>& steps() const { return steps_; }
     /// The first line that failed, or empty.
     const std::string& failed() const { return failed_; }
@@ -122,6 +125,14 @@ class Conductor {
     base::Status poll_cluster(base::Function<base::Result<bool>(cli::KafkaClient&)> reached,
                               double seconds, const std::string& what);
 
+    // In client_steps.cc.
+    /// Injects an aimed fault, or one of the program.
+    base::Status inject_at_clients(const Instruction&);
+    base::Status supervise_program();
+    /// Waits until the program has processed that many inputs, and restarts it once if it hangs.
+    base::Status wait_until_processed(uint64_t inputs, double seconds);
+    base::Status explain_silent_program(double seconds) const;
+
     // In resizing.cc.
     base::Status resize(const Instruction&);
     base::Status change_brokers(Verb, const std::vector<int32_t>& brokers);
@@ -161,6 +172,7 @@ class Conductor {
     LiveView& screen_;
     cli::Signals& signals_;
     base::Function<base::Status()> replace_cluster_;  // the target, the watch and the load
+    Program* const program_;
     std::vector<Step> steps_;
     std::string failed_;
     std::vector<ActiveFault> active_;

@@ -21,7 +21,7 @@ void add_missing(std::vector<int32_t>& to, const std::vector<int32_t>& more) {
 }  // namespace
 
 bool Conductor::has_effect(const ActiveFault& active) const {
-    if (active.verified) return true;
+    if (active.verified || acts_on_program(active.request.action)) return true;
     const std::vector<PartitionState> now = watch_.now();
     const auto has_hit = [&](int32_t broker) {
         return target_.has_hit_fault(active.request.action, broker).value_or(true);
@@ -33,6 +33,8 @@ bool Conductor::has_effect(const ActiveFault& active) const {
         case FaultAction::send_bulk:
         case FaultAction::send_imitations:
             return true;
+        case FaultAction::aim:
+            return target_.hits_of(active.request.option) > 0;
         case FaultAction::cut: {
             std::vector<int32_t> both = active.request.brokers;
             add_missing(both, active.request.others);

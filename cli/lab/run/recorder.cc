@@ -108,7 +108,7 @@ View::Partition Recorder::partition_view(size_t partition, const PartitionState&
     double& longest = longest_stall_[partition];
     longest = std::max(longest, waiting);
     View::Partition out;
-    out.name = "lab-" + std::to_string(partition);
+    out.name = load_.seen().options.shown_topic() + "-" + std::to_string(partition);
     out.leader = state.leader;
     out.in_sync = static_cast<int32_t>(state.in_sync.size());
     out.replicas = static_cast<int32_t>(state.replicas.size());

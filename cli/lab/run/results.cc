@@ -44,8 +44,9 @@ class ResultsBuilder {
     std::string named(const std::string& name) const {
         const size_t slash = name.rfind('/');
         if (slash == std::string::npos || !name.starts_with(observations_.topic)) return name;
-        return "lab" + name.substr(observations_.topic.size(), slash - observations_.topic.size()) +
-               "-" + name.substr(slash + 1);
+        return observations_.shown_topic +
+               name.substr(observations_.topic.size(), slash - observations_.topic.size()) + "-" +
+               name.substr(slash + 1);
     }
     double seconds(int64_t ns) const {
         return static_cast<double>(ns - observations_.began_ns) / 1e9;

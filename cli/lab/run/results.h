@@ -19,6 +19,7 @@ struct Observations {
     std::vector<Recorder::Slice> slices;
     std::vector<std::vector<Watch::Change>> leaders;  // by partition
     std::map<std::string, std::string> libraries;     // by kind of client
+    std::string shown_topic = "lab";                  // the name of the topic in the report
 };
 
 /// Fills in the partitions, latencies, fault impacts and anomalies of `run` from the observations

@@ -19,6 +19,7 @@
 #include "cli/lab/load/load.h"
 #include "cli/lab/run/conductor.h"
 #include "cli/lab/run/judge.h"
+#include "cli/lab/run/program_results.h"
 #include "cli/lab/run/recorder.h"
 #include "cli/lab/run/replicas.h"
 #include "cli/lab/run/results.h"
@@ -26,6 +27,7 @@
 #include "cli/lab/run/status_watch.h"
 #include "cli/lab/run/temporary_folder.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/shell_quote.h"
 #include "cli/terminal/signals.h"
 
 namespace lab {
@@ -33,17 +35,27 @@ namespace {
 
 constexpr double timeout_seconds = 120;
 
+std::string watched_topic(const Settings& settings) {
+    if (settings.program) return settings.program->input_topic;
+    return settings.against ? "moldau-lab-" + std::to_string(std::random_device{}()) : "lab";
+}
+
 /// One run, from its cluster to its verdict.
 class Runner {
   public:
     explicit Runner(const Settings& settings)
         : settings_(settings),
           scenario_(settings.scenario),
-          topic_(settings.against ? "moldau-lab-" + std::to_string(std::random_device{}()) : "lab"),
-          topics_(topics_for(scenario_, topic_, settings_.against.has_value())) {}
+          topic_(watched_topic(settings)),
+          topics_(topics_for(scenario_, topic_, settings_.against.has_value())) {
+        if (!settings.program) return;
+        topics_.push_back(topics_.front());
+        topics_.back().name = settings.program->records->setup().output_topic;
+    }
     ~Runner() {
         // From here on a signal would terminate the process before the report is written.
         signals_.ignore();
+        program_.reset();
         load_.reset();
         if (!settings_.against || !made_topic_) return;
         screen_.note("deleting the topic " + topic_ + " and its group, which may take a minute");
@@ -82,14 +94,29 @@ class Runner {
         RETURN_IF_ERROR(execute());
         ASSIGN_OR_RETURN(const Report report, check());
         fill_results(report, observations_, run_);
+        if (settings_.program) check_program(*settings_.program);
         judge(scenario_, report, ending_, run_);
         return base::ok();
+    }
+
+    void check_program(const ProgramSettings& program) {
+        run_.program = {.command = cli::shell_command(program.command),
+                        .input = topic_,
+                        .output = program.records->setup().output_topic,
+                        .match = program.records->setup().match.text(),
+                        .allows_duplicates = program.rules.allows_duplicates,
+                        .allows_any_order = program.rules.allows_any_order,
+                        .unmatched = program.records->progress().unmatched,
+                        .exits = program_->exits(),
+                        .hangs = program_->hangs()};
+        fill_program_results(scenario_, program.records->seen(), observations_.began_ns, run_);
     }
 
     std::string in_folder(const std::string& name) const { return folder_->path() + "/" + name; }
     bool interrupted() { return signals_.wait(std::chrono::milliseconds{0}).has_value(); }
 
     base::Status start() {
+        RETURN_IF_ERROR(check_program_steps(scenario_, settings_.program.has_value()));
         if (settings_.native) RETURN_IF_ERROR(check_native_client(scenario_, !settings_.against));
         if (scenario_.replaces_cluster() && settings_.minutes > 0)
             return base::invalid(
@@ -252,6 +279,7 @@ class Runner {
         for (const cli::NewTopic& one : topics_) out.partitions[one.name] = one.partitions;
         if (settings_.against) out.groups = topic_ + "-";  // avoids the users' groups
         out.timeout_seconds = timeout_seconds;
+        if (settings_.program) feed_program(settings_.program->records, out);
         return out;
     }
 
@@ -259,15 +287,19 @@ class Runner {
     base::Status execute() {
         made_group_ = true;  // it may exist from now on
         ASSIGN_OR_RETURN(load_, load::Load::start(load_options()));
+        if (settings_.program) RETURN_IF_ERROR(start_program(*settings_.program));
         run_.began = absl::FormatTime("%Y-%m-%dT%H:%M:%SZ", absl::Now(), absl::UTCTimeZone());
         const double total = std::max(scenario_.seconds(), settings_.minutes * 60);
         Recorder recorder(*load_, *watch_, screen_, scenario_.min_isr, total);
-        Conductor conductor(scenario_, *target_, brokers_, *watch_, load_->seen(), recorder,
-                            screen_, signals_, [this] { return replace_cluster(); });
+        Conductor conductor(
+            scenario_, *target_, brokers_, *watch_, load_->seen(), recorder, screen_, signals_,
+            [this] { return replace_cluster(); }, program_.get());
         std::optional<StatusWatch> status;
-        if (!target_->is_external() && !scenario_.replaces_cluster())
+        // A cluster is healthy while an aimed fault stalls its clients.
+        if (!target_->is_external() && !scenario_.replaces_cluster() && !scenario_.has(Verb::aim))
             status.emplace(target_->clients(), *load_, *watch_, recorder);
         ending_.status = conductor.run(settings_.minutes * 60, settings_.ends_on_time);
+        if (program_) finish_program(conductor);
         if (status) ending_.unexplained = status->finish();
         RETURN_IF_ERROR(recorder.history_status());
         ending_.cut_short = absl::IsCancelled(ending_.status);
@@ -294,9 +326,25 @@ class Runner {
                          scenario_.min_isr,
                          recorder.finish(),
                          watch_->changes(),
-                         load_->libraries()};
+                         load_->libraries(),
+                         load_->seen().options.shown_topic()};
         run_.machine = recorder.machine();
         return base::ok();
+    }
+
+    base::Status start_program(const ProgramSettings& program) {
+        program_ =
+            std::make_unique<Program>(Program::Setup{program.command, in_folder("program.log"),
+                                                     target_->clients(), topic_, program.records});
+        screen_.note("starting the program; its output goes to " + in_folder("program.log"));
+        return program_->execute(FaultAction::start_program);
+    }
+
+    /// The output of its shutdown counts too.
+    void finish_program(Conductor& conductor) {
+        load_->stop_sending();
+        if (ending_.status.ok()) ending_.status = conductor.wait_for_last_outputs();
+        ending_.status.Update(program_->execute(FaultAction::stop_program));
     }
 
     base::Status read_everything() {
@@ -369,7 +417,7 @@ class Runner {
     const Settings& settings_;
     const Scenario& scenario_;
     const std::string topic_;  // the one that is watched
-    const std::vector<cli::NewTopic> topics_;
+    std::vector<cli::NewTopic> topics_;
     bool made_topic_ = false, made_group_ = false;
     cli::Signals signals_;  // must exist before any thread starts
     LiveView screen_;
@@ -381,6 +429,7 @@ class Runner {
     std::vector<Watch::Broker> brokers_;  // with those that are added later
     std::unique_ptr<Watch> watch_;
     std::unique_ptr<load::Load> load_;
+    std::unique_ptr<Program> program_;
     Ending ending_{.is_external = settings_.against.has_value()};
     std::vector<base::Uuid> pruned_topics_;  // see HashOptions
     Observations observations_;

@@ -1,15 +1,26 @@
 #pragma once
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/lab/faults/platform.h"
+#include "cli/lab/load/program_records.h"
 #include "cli/lab/report/run.h"
 #include "cli/lab/scenario/scenario.h"
 #include "cli/terminal/common.h"
 #include "common/base/status.h"
 
 namespace lab {
+
+/// A user's program that reads one topic, and writes a record to another for each that it reads.
+struct ProgramSettings {
+    std::vector<std::string> command;
+    std::string input_topic;
+    std::shared_ptr<load::ProgramRecords> records;  // knows the output topic
+    OutputRules rules;
+};
 
 struct Settings {
     Scenario scenario;
@@ -24,6 +35,7 @@ struct Settings {
     std::optional<Platform> platform;  // that runs the external cluster, if known
     bool native = false;               // non-transactional clients are Moldau's, not librdkafka
     bool python = false;               // with `native`: the Python client instead of the C++ one
+    std::optional<ProgramSettings> program;  // it replaces the lab's consumers
 };
 
 /// A run, with its verdict.

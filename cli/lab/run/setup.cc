@@ -8,6 +8,7 @@
 #include "cli/lab/faults/large_requests.h"
 #include "common/config/balancer_options.h"
 #include "common/config/bucket_options.h"
+#include "common/kafka/fault_rule.h"
 
 namespace lab {
 namespace {
@@ -154,13 +155,38 @@ load::Options load_for(const Scenario& scenario, const std::string& first_topic)
     out.imitations = scenario.imitations;
     // A pending query would delay the clients' move to another cluster.
     out.watch_ends = !scenario.no_ends && !scenario.replaces_cluster();
-    out.removal = scenario.retention > 0;
+    out.removal = scenario.retention > 0 || scenario.has(Verb::trim_input);
     // Otherwise clients take up to ten seconds to reconnect after all brokers were down.
     out.set = {"reconnect.backoff.max.ms=1000"};
     // The lost cluster's members are destroyed only when their commits expire, after a session.
     if (scenario.replaces_cluster()) out.set.emplace_back("session.timeout.ms=6000");
     out.verbose = false;
     return out;
+}
+
+void feed_program(std::shared_ptr<load::ProgramRecords> records, load::Options& options) {
+    options.program = std::move(records);
+    options.producers = 1;  // so that the order of the input is known
+    options.consumers = options.members = 0;
+    options.watch_ends = false;
+    // Aimed faults are for the program.
+    options.set.push_back("client.id=" + std::string(kafka::FaultRule::kToolClientId));
+}
+
+base::Status check_program_steps(const Scenario& scenario, bool has_program) {
+    if (!has_program) {
+        const auto step =
+            std::ranges::find_if(scenario.instructions, needs_program, &Instruction::verb);
+        if (step == scenario.instructions.end()) return base::ok();
+        return base::invalid("`" + step->text + "` needs a program: run it with moldau lab test");
+    }
+    if (scenario.transactions || scenario.churn || scenario.all_group_types ||
+        scenario.imitations || scenario.secure || scenario.retention > 0 || !scenario.acks_all ||
+        scenario.replaces_cluster())
+        return base::invalid(
+            "a test of a program can't have `transactions`, `churn`, `all group types`, "
+            "`imitations`, `secure`, `retention`, `acks 1`, `standby` or `restore the cluster`");
+    return base::ok();
 }
 
 cli::Alteration queue_configs(const load::Options& options) {

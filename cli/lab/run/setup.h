@@ -26,6 +26,12 @@ bool is_tiered(const cli::NewTopic&);
 /// The client options that the scenario specifies.
 load::Options load_for(const Scenario&, const std::string& first_topic);
 
+/// Turns the load into the input of a user's program.
+void feed_program(std::shared_ptr<load::ProgramRecords>, load::Options&);
+
+/// Returns kInvalidArgument if the scenario needs a program that the run lacks, or the reverse.
+base::Status check_program_steps(const Scenario&, bool has_program);
+
 /// The configs of the load's share group.
 cli::Alteration queue_configs(const load::Options&);
 

@@ -55,7 +55,19 @@ enum class FaultAction : uint8_t {
     decommission,
     cancel_decommission,
     unregister,
+    aim,  // arms a kafka::FaultRule
+    disarm,
+    // These act on the program of `moldau lab test`:
+    start_program,
+    kill_program,
+    stop_program,
+    replace_program,  // frozen, while another instance takes over
+    resume_program,
+    expire_sessions,  // its members are removed from their groups
+    trim_input,       // all input so far is deleted
 };
+
+constexpr bool acts_on_program(FaultAction action) { return action >= FaultAction::start_program; }
 
 /// Kinds of damage to the files of a broker that is down.
 enum class Damage : uint8_t {
@@ -70,7 +82,7 @@ enum class Damage : uint8_t {
 };
 
 /// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
-inline constexpr std::array<std::string_view, 46> action_names{
+inline constexpr std::array<std::string_view, 55> action_names{
     "start",
     "stop",
     "kill",
@@ -117,6 +129,15 @@ inline constexpr std::array<std::string_view, 46> action_names{
     "decommission",
     "cancel-decommission",
     "unregister",
+    "aim",
+    "disarm",
+    "start-program",
+    "kill-program",
+    "stop-program",
+    "replace-program",
+    "resume-program",
+    "expire-sessions",
+    "trim-input",
 };
 
 }  // namespace lab

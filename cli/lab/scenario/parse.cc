@@ -8,6 +8,7 @@
 #include "cli/lab/scenario/vocabulary.h"
 #include "cli/lab/scenario/words.h"
 #include "common/base/text_file.h"
+#include "common/kafka/fault_rule.h"
 
 namespace lab {
 namespace {
@@ -147,6 +148,7 @@ class Parser {
     base::Status acks_setting(Words& words);
     base::Status setting(Words& words, const Phrase<Setting>& phrase);
     base::Status broker_option();
+    base::Status aimed_fault();
     base::Status check_first_use(std::string_view setting);
     base::Status instruction(Words& words, Instruction one);
     base::Status details(Words& words, Instruction& to) const;
@@ -192,6 +194,7 @@ base::Status Parser::statement(Words& words) {
     if (words.take("acks")) return acks_setting(words);
     if (const auto* phrase = words.take_one(settings)) return setting(words, *phrase);
     if (words.take("option")) return broker_option();
+    if (words.take("aim")) return aimed_fault();
     if (const auto* phrase = words.take_one(switches)) {
         RETURN_IF_ERROR(check_first_use(phrase->text));
         out_.*phrase->value = true;
@@ -259,6 +262,16 @@ base::Status Parser::broker_option() {
     return base::ok();
 }
 
+/// "aim RULE"
+base::Status Parser::aimed_fault() {
+    const std::string rule(trimmed(std::string_view(text_).substr(sizeof "aim" - 1)));
+    ASSIGN_OR_RETURN(const kafka::FaultRule parsed, kafka::parse_fault_rule(rule));
+    if (parsed.broker >= out_.max_brokers())
+        return base::invalid("there is no broker " + std::to_string(parsed.broker.value_or(0)));
+    out_.instructions.push_back({.verb = Verb::aim, .option = rule, .text = text_});
+    return base::ok();
+}
+
 base::Status Parser::instruction(Words& words, Instruction one) {
     one.text = text_;
     RETURN_IF_ERROR(details(words, one));
@@ -285,6 +298,7 @@ base::Status Parser::details(Words& words, Instruction& to) const {
         }
         return base::ok();
     }
+    if (needs_program(to.verb)) return base::ok();
     if (to.verb == Verb::send_bulk || to.verb == Verb::send_imitations ||
         to.verb == Verb::disconnect_bucket) {
         to.selector.kind = BrokerSelector::Kind::all;
@@ -294,7 +308,8 @@ base::Status Parser::details(Words& words, Instruction& to) const {
     }
     ASSIGN_OR_RETURN(to.selector, parse_selector(words));
     const bool first = std::ranges::none_of(out_.instructions, [](const Instruction& before) {
-        return before.verb != Verb::load && before.verb < Verb::heal;
+        return before.verb != Verb::load && before.verb < Verb::heal && before.verb != Verb::aim &&
+               !needs_program(before.verb);
     });
     if (to.selector.kind == BrokerSelector::Kind::same && first)
         return base::invalid("`it` is the broker of the last fault, and there was none yet");

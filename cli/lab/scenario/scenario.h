@@ -61,7 +61,13 @@ enum class Verb : uint8_t {
     send_imitations,  // of journal frames, until they fill the journal
     disconnect_bucket,
     misconfigure,  // restarted with `option`
-    drain,         // this and the next four run a command of `moldau broker`
+    aim,           // arms the kafka::FaultRule in `option`
+    kill_program,  // this and the next four act on the program of `moldau lab test`
+    stop_program,
+    replace_program,
+    expire_sessions,
+    trim_input,
+    drain,  // this and the next four run a command of `moldau broker`
     undrain,
     decommission,
     cancel_decommission,
@@ -76,13 +82,14 @@ enum class Verb : uint8_t {
     fail_over,        // the standby replaces the cluster, and all clients restart there
     restore_cluster,  // from the latest backup, and all clients restart
     back_up_cluster,
-    wait_in_sync,   // until all replicas are in sync, for at most `seconds`
-    wait_leaders,   // until every partition has a leader
-    wait_progress,  // until every partition acknowledges records
-    wait_effects,   // until every fault so far has taken effect
-    wait_tiered,    // until the records so far are only in the bucket
-    wait_moving,    // until the balancer moves replicas, or has none left to move
-    wait_balanced,  // until it has none left to move, and all replicas are in sync
+    wait_in_sync,    // until all replicas are in sync, for at most `seconds`
+    wait_leaders,    // until every partition has a leader
+    wait_progress,   // until every partition acknowledges records
+    wait_effects,    // until every fault so far has taken effect
+    wait_tiered,     // until the records so far are only in the bucket
+    wait_processed,  // until the program has processed the input so far
+    wait_moving,     // until the balancer moves replicas, or has none left to move
+    wait_balanced,   // until it has none left to move, and all replicas are in sync
 };
 
 /// Whether the verb adds brokers to the cluster, or takes them out of it.
@@ -101,6 +108,10 @@ constexpr bool can_be_timed(Verb verb) {
 /// Whether the verb is an operator's command, which `heal` does not undo.
 constexpr bool is_runbook_step(Verb verb) {
     return verb >= Verb::drain && verb <= Verb::unregister;
+}
+
+constexpr bool needs_program(Verb verb) {
+    return (verb >= Verb::kill_program && verb <= Verb::trim_input) || verb == Verb::wait_processed;
 }
 
 constexpr bool needs_bucket(Verb verb) {
@@ -135,7 +146,7 @@ struct Instruction {
     int bytes = 0;
     Rhythm rhythm;
     Damage damage = Damage::flip_tail;
-    std::string option;  // key=value
+    std::string option;  // key=value, or a rule
     std::string text;    // the line, without its comment
 };
 
@@ -211,6 +222,8 @@ struct ReadyScenario {
     std::string_view name, text;
 };
 const std::vector<ReadyScenario>& ready_scenarios();
+/// The default of `moldau lab test`.
+ReadyScenario program_scenario();
 
 /// Evaluates the scenario's expectations against the run. The promises that always hold (no loss,
 /// no other anomaly) are checked separately, and need no line.

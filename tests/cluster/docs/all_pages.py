@@ -18,6 +18,8 @@ SOURCE = [*cluster("--brokers 1", "--dir source", "--port 9192"), *FILL_SOURCE]
 # Each page, with the set-up that it assumes.
 PAGES = {
     "local-cluster": [],
+    "aimed-faults": [],
+    "application-tests": [],
     "command-line": [*WITH_ACLS, *ORDERS],
     "records": [*cluster(), *ORDERS],
     "groups": cluster(),

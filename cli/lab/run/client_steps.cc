@@ -1,0 +1,104 @@
+// The part of Conductor that aims faults at requests, and drives the program of `moldau lab test`.
+#include <cmath>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "cli/lab/run/conductor.h"
+#include "cli/terminal/output.h"
+
+namespace lab {
+namespace {
+
+/// An instance that has written output hangs if it writes no more for so long.
+constexpr double hang_seconds = 20;
+/// A program that does not keep the order may still write earlier records after the last ones.
+constexpr double last_output_seconds = 2;
+
+}  // namespace
+
+base::Status Conductor::inject_at_clients(const Instruction& line) {
+    recorder_.expect_fault();
+    const size_t step = steps_.size() - 1;
+    ActionRequest request{verb_info(line.verb).action, {}};
+    if (line.verb == Verb::aim) request.brokers = all();
+    request.option = line.option;
+    request.on_detail = [this, step](const std::string& what) { steps_[step].detail = what; };
+    screen_.note(line.text);
+    base::Status done = perform(request);
+    active_.push_back({.request = std::move(request), .step = step, .done = done.ok()});
+    return done;
+}
+
+base::Status Conductor::supervise_program() {
+    ASSIGN_OR_RETURN(const auto event, program_->supervise());
+    if (!event) return base::ok();
+    screen_.note(*event);
+    if (!steps_.empty()) steps_.back().detail = *event;
+    return base::ok();
+}
+
+base::Status Conductor::wait_until_processed(uint64_t inputs, double seconds) {
+    const load::ProgramRecords& records = program_->records();
+    uint64_t outputs = records.progress().outputs;
+    double progress_at = recorder_.now();
+    const auto is_processed = [&] { return records.has_processed(inputs); };
+    const auto is_processed_or_hangs = [&] {
+        if (const uint64_t now = records.progress().outputs; std::exchange(outputs, now) != now)
+            progress_at = recorder_.now();
+        return is_processed() ||
+               (program_->has_started() && recorder_.now() - progress_at > hang_seconds);
+    };
+    const std::string what = "the program has not processed its input";
+    base::Status waited = wait_until(is_processed_or_hangs, seconds, what);
+    if (!waited.ok() && !absl::IsDeadlineExceeded(waited)) return waited;
+    if (is_processed()) return base::ok();
+    if (outputs == 0) return explain_silent_program(seconds);
+    if (const double silent = recorder_.now() - progress_at; silent > hang_seconds) {
+        steps_.back().detail = absl::StrCat("the program wrote nothing for ", std::lround(silent),
+                                            " s; it was restarted");
+        screen_.note(steps_.back().detail);
+        RETURN_IF_ERROR(program_->restart());
+        waited = wait_until(is_processed, seconds, what);
+    }
+    if (!absl::IsDeadlineExceeded(waited)) return waited;
+    return absl::DeadlineExceededError(base::message(waited) + program_->log_tail());
+}
+
+base::Status Conductor::explain_silent_program(double seconds) const {
+    const load::ProgramRecords& records = program_->records();
+    const auto progress = records.progress();
+    const std::string& topic = records.setup().output_topic;
+    if (progress.unmatched == 0)
+        return base::precondition(absl::StrCat(
+            "the program has committed no record to ", topic, " within ", std::lround(seconds),
+            " s. It must read the brokers from KAFKA_BOOTSTRAP_SERVERS", program_->log_tail()));
+    return base::precondition(
+        absl::StrCat("no record of ", topic, " has the ", records.setup().match.text(),
+                     " of an input. The first has ", cli::displayable(progress.first_unmatched),
+                     "\nName what the program keeps: --match header:NAME, or --match field:NAME"));
+}
+
+base::Status Conductor::wait_for_last_outputs() {
+    constexpr double timeout_seconds = 60;
+    const load::ProgramRecords& records = program_->records();
+    const Step last{.kind = Step::Kind::wait, .text = "wait until the last input is processed"};
+    recorder_.set_activity(last.text);
+    steps_.push_back(last);
+    steps_.back().from = recorder_.now();
+    base::Status status;
+    load::ProgramRecords::Progress before;
+    for (auto now = records.progress();
+         status.ok() && (now.inputs != before.inputs || now.outputs != before.outputs);
+         now = records.progress()) {
+        before = now;
+        status = wait_until_processed(now.inputs, timeout_seconds);
+        if (status.ok()) status = wait(last_output_seconds);
+        // A program may repeat its records forever.
+        if (recorder_.now() - steps_.back().from > timeout_seconds) break;
+    }
+    steps_.back().until = recorder_.now();
+    if (!status.ok()) failed_ = last.text;
+    return status;
+}
+
+}  // namespace lab

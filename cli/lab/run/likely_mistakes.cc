@@ -1,0 +1,81 @@
+#include "cli/lab/run/likely_mistakes.h"
+
+#include "common/kafka/fault_rule.h"
+
+namespace lab {
+namespace {
+
+/// The effects of a set of faults on the program.
+struct Exposure {
+    bool trims = false, ends_program = false, replaces_program = false;
+    bool rejects_produce = false;  // with an error that clients don't retry
+    bool disturbs_commit = false;
+
+    explicit Exposure(std::span<const Instruction> faults) {
+        for (const Instruction& fault : faults) {
+            trims |= fault.verb == Verb::trim_input;
+            ends_program |= fault.verb == Verb::kill_program || fault.verb == Verb::stop_program;
+            replaces_program |= fault.verb == Verb::replace_program;
+            disturbs_commit |= fault.verb == Verb::expire_sessions;
+            if (fault.verb != Verb::aim) continue;
+            if (const auto rule = kafka::parse_fault_rule(fault.option); rule.ok()) add(*rule);
+        }
+    }
+
+    void add(const kafka::FaultRule& rule) {
+        const bool aims_at_produce = rule.aims_at(kafka::ApiKey::produce);
+        rejects_produce |= aims_at_produce && rule.action == kafka::FaultRule::Action::fail &&
+                           !kafka::retriable(rule.error);
+        disturbs_commit |= !aims_at_produce;
+    }
+};
+
+const char* mistake_of_missing(const Exposure& exposure) {
+    if (exposure.trims)
+        return "The consumer jumps to the end when its committed offset is gone. Set "
+               "auto.offset.reset=earliest.";
+    if (exposure.rejects_produce)
+        return "The program ignores delivery errors, and commits its input nonetheless. Check the "
+               "result of each send before the commit; flush() alone does not report it.";
+    if (exposure.ends_program || exposure.replaces_program)
+        return "The program commits its input before the output is acknowledged, as automatic "
+               "commits do. Set enable.auto.commit=false, and commit after the sends have "
+               "succeeded.";
+    if (exposure.disturbs_commit)
+        return "The program reads on after it has aborted a transaction. Seek back to the "
+               "committed offsets first.";
+    return "The producer gives up, or does not wait for all replicas. Set acks=all, leave the "
+           "retries unlimited, and check the result of each send.";
+}
+
+const char* mistake_of_doubled(const Exposure& exposure) {
+    if (exposure.replaces_program)
+        return "An instance goes on writing after it has lost its partitions. Write in "
+               "transactions, and commit the offsets in them with the consumer's group metadata, "
+               "which fences it.";
+    if (exposure.ends_program || exposure.disturbs_commit || exposure.rejects_produce)
+        return "The program does not commit its output and its offsets together, so it repeats "
+               "work. Commit both in one transaction, or test with --expect at-least-once if "
+               "repeats do no harm.";
+    return "A send is repeated after its response was lost. Set enable.idempotence=true, and leave "
+           "retries to the client library.";
+}
+
+}  // namespace
+
+std::string likely_mistake(OutputAnomaly anomaly, std::span<const Instruction> faults) {
+    if (anomaly == OutputAnomaly::out_of_order)
+        return faults.empty()
+                   ? "The program works on the records of a partition in parallel. Test with "
+                     "--any-order if that is intended."
+                   : "A record is sent again after later ones have succeeded. Set "
+                     "enable.idempotence=true, and leave retries to the client library.";
+    if (faults.empty())
+        return "The program does not write exactly one output for each input, which the lab needs. "
+               "Give it inputs for which it does, with --records.";
+    const Exposure exposure(faults);
+    return anomaly == OutputAnomaly::missing ? mistake_of_missing(exposure)
+                                             : mistake_of_doubled(exposure);
+}
+
+}  // namespace lab

@@ -1,0 +1,58 @@
+"""`moldau lab test` with the programs of examples/failover that use librdkafka, and with a user's mistakes."""
+
+import sys
+
+import pytest
+
+from tests.harness.command import OK, USAGE
+from tests.support.lab_program import BROKEN, EXAMPLES, faults_with, lab_test
+
+SHORT = "wait until processed\naim close after Produce topic={output}\nheal\nwait until processed\n"
+SOUND = (sys.executable, EXAMPLES / "billing.py")
+FAULTY = (sys.executable, EXAMPLES / "billing_faulty.py")
+
+
+def test_a_sound_program_passes_all_faults(tmp_path):
+    result, report = lab_test(tmp_path, SOUND)
+    assert result.code == OK, result
+    program = report["program"]
+    acknowledged = sum(partition["acknowledged"] for partition in report["partitions"])
+    assert program["checked"] == acknowledged - program["trimmed"]
+    assert "exactly once and in order" in result.out
+
+
+def test_a_faulty_program_gets_its_likely_mistakes(tmp_path):
+    result, report = lab_test(tmp_path, FAULTY)
+    assert result.code == BROKEN, result
+    assert "enable.idempotence" in faults_with(report, "doubled")["aim close after Produce topic=invoices times=3"]
+    assert "auto.offset.reset" in faults_with(report, "missing")["stop the program"]
+    findings = report["program"]["findings"]
+    assert sum(len(finding["records"]) for finding in findings) == report["anomaly_count"]
+    for name in ("report.html", "junit.xml"):
+        assert "auto.offset.reset=earliest" in (tmp_path / "report" / name).read_text(encoding="utf-8")
+
+
+def test_at_least_once_allows_duplicates_of_records_that_a_field_matches(tmp_path):
+    records = tmp_path / "orders.json"
+    records.write_text('\ufeff{"key": "eve", "value": {"order": {"id": "o-{n}"}}}\r\n', encoding="utf-8")
+    result, report = lab_test(tmp_path, FAULTY, "--expect", "at-least-once", "--any-order", "--records", records,
+                              "--match", "field:order.id", scenario=SHORT)
+    assert result.code == OK, result
+    assert report["program"]["doubled"] > 0
+
+
+@pytest.mark.parametrize(("program", "options", "scenario", "message"), [
+    (["no-such-program"], [], None, "no-such-program: not found"),
+    (SOUND, ["--match", "header:trace"], "wait until processed, at most 8s\n", "has the header trace of an input"),
+    (SOUND, [], "aim hold before ShareFetch\nwait until it shows, at most 1s\n", "had no effect"),
+    (SOUND, ["--match", "value"], None, "none of key, header:NAME"),
+    (SOUND, [], "transactions\nload 1s\n", "can't have `transactions`")], ids=range(5))
+def test_a_run_that_proves_nothing_is_inconclusive(tmp_path, program, options, scenario, message):
+    result, _ = lab_test(tmp_path, program, *options, scenario=scenario)
+    assert result.code == USAGE and message in result.err, result
+
+
+def test_records_need_a_number(tmp_path):
+    (tmp_path / "orders.json").write_text('{"key": "{n}", "value": 1}\n{"key": "same", "value": 2}\n', encoding="utf-8")
+    result, _ = lab_test(tmp_path, SOUND, "--records", tmp_path / "orders.json")
+    assert result.code == USAGE and "record 2: its key must contain {n}" in result.err, result
