@@ -25,7 +25,7 @@ moldau_embed(lab_texts lab
     scenario/ready/controller-disk-hangs.lab scenario/ready/leader-cut-from-followers.lab
     scenario/ready/planned-moves.lab scenario/ready/process-frozen.lab scenario/ready/machine-frozen.lab
     scenario/ready/overloaded.lab scenario/ready/slow-dns.lab scenario/ready/bucket-down.lab
-    scenario/ready/all-disks-lost.lab scenario/ready/program.lab)
+    scenario/ready/all-disks-lost.lab scenario/program.lab)
 moldau_library(lab
     COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
