@@ -14,7 +14,6 @@
 #include <cstdarg>
 #include <cstdio>
 #include <filesystem>
-#include <mutex>
 #include <type_traits>
 #include <utility>
 
@@ -210,40 +209,26 @@ class RocksStore : public Store {
             auto added = value ? rows.Put(key, *value) : rows.Delete(key);
             RETURN_IF_ERROR(status_of(added, directory_));
         }
+        rocksdb::WriteOptions how;
+        how.sync = durability == Durability::synced;
         const uint64_t before = db_->GetLatestSequenceNumber();
-        RETURN_IF_ERROR(status_of(commit(rows), directory_));
-        if (durability == Durability::buffered) return base::ok();
+        RETURN_IF_ERROR(status_of(commit(how, rows), directory_));
+        if (!how.sync) return base::ok();
         // Not the latest now: others may have written since, without a sync.
-        const uint64_t last_row = batch.empty() ? before : number_of(rows) + rows.Count() - 1;
-        RETURN_IF_ERROR(sync_through(last_row));
-        return mark_->advance(last_row);
-    }
-
-    /// A write with RocksDB's `sync` option would make all other writes wait for the disk, among
-    /// them those of the shards. Concurrent calls share a sync.
-    base::Status sync_through(uint64_t row) {
-        const std::lock_guard lock(syncing_);
-        if (row <= synced_row_) return base::ok();
-        RETURN_IF_ERROR(sync_status_);
-        const uint64_t latest = db_->GetLatestSequenceNumber();
-        sync_status_ = status_of(db_->SyncWAL(), directory_);
-        if (sync_status_.ok()) synced_row_ = latest;
-        return sync_status_;
+        return mark_->advance(batch.empty() ? before : number_of(rows) + rows.Count() - 1);
     }
 
     /// Not inlined, so that ThreadSanitizer shows this file among the callers, which
     /// tools/tsan.supp names: RocksDB joins the batches of several threads in a string that grows
     /// by our instrumented template code, under locks that are not seen.
-    [[gnu::noinline]] rocksdb::Status commit(rocksdb::WriteBatch& rows) {
-        return db_->Write(rocksdb::WriteOptions(), &rows);
+    [[gnu::noinline]] rocksdb::Status commit(const rocksdb::WriteOptions& how,
+                                             rocksdb::WriteBatch& rows) {
+        return db_->Write(how, &rows);
     }
 
     const std::string directory_;
     const OnFailure on_failure_;
     std::atomic<bool> failed_ = false;
-    std::mutex syncing_;  // guards the next two
-    uint64_t synced_row_ = 0;
-    base::Status sync_status_;  // a failed sync is never repeated
     std::unique_ptr<SyncMark> mark_;
     Contiguous contiguous_;
     std::unique_ptr<rocksdb::DB> db_;
