@@ -24,6 +24,7 @@ constexpr auto kSynonyms = std::to_array<std::pair<std::string_view, std::string
     {"describe", "status"},
     {"health", "status"},
     {"context", "profile"},
+    {"reset", "seek"},
     {"reset-offsets", "seek"},
     {"brokers", "bootstrap"},
     {"broker-list", "bootstrap"},

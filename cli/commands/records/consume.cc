@@ -1,9 +1,11 @@
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <utility>
 
 #include "cli/client/kafka_client.h"
 #include "cli/client/rdkafka.h"
+#include "cli/cluster/groups.h"
 #include "cli/cluster/offsets.h"
 #include "cli/commands/schemas/schema.h"
 #include "cli/commands/topics/topic_selection.h"
@@ -45,6 +47,9 @@ struct Consume {
   private:
     base::Status read_shared(const std::string& name);
     void warn_of_empty_format(const std::string& consequence) const;
+    void note_committed_offsets(const std::set<TopicPartition>& selected) const;
+    /// The command that moves the group to --from.
+    std::string seek_command() const;
     /// Leaves the partitions empty.
     base::Result<ReadRange> parse_range() const;
     base::Status filter_by_timestamp(ReadRange& range);
@@ -72,11 +77,27 @@ base::Result<ReadRange> Consume::parse_range() const {
     if (until)
         return base::invalid("a consumer group can't stop at a position\nLeave out --until or -g.");
     if (range.from.kind != Position::Kind::beginning && range.from.kind != Position::Kind::end)
-        return base::invalid(
-            "a consumer group resumes at its committed offsets\nTo reset them: moldau group seek " +
-            shell_quoted(group) + " " + (topics.are_patterns ? "TOPIC" : topics.names.front()) +
-            " --to " + shell_quoted(from));
+        return base::invalid("a consumer group resumes at its committed offsets\nTo reset them: " +
+                             seek_command());
     return range;
+}
+
+std::string Consume::seek_command() const {
+    return "moldau group seek " + shell_quoted(group) + " " +
+           (topics.are_patterns ? "TOPIC" : topics.names.front()) + " --to " + shell_quoted(from);
+}
+
+/// --from applies only where the group has no offset. Errors are left for the consumer to report.
+void Consume::note_committed_offsets(const std::set<TopicPartition>& selected) const {
+    auto client = KafkaClient::connect(common);
+    if (!client.ok()) return;
+    const auto offsets = fetch_group_offsets(*client, group, /*shared=*/false);
+    const auto overrides_from = [&](const auto& entry) {
+        return entry.second.committed && selected.contains(entry.first);
+    };
+    if (offsets.ok() && std::ranges::any_of(*offsets, overrides_from))
+        print_note("the group resumes at its committed offsets, not at --from. To reset them: " +
+                   seek_command());
 }
 
 /// No message before the offset of --from is that recent, but older ones may follow that of
@@ -174,6 +195,7 @@ base::Status Consume::run() {
     ASSIGN_OR_RETURN(range.partitions, find_partitions());
     ASSIGN_OR_RETURN(auto decoder, make_decoder());
     if (!group.empty()) warn_of_empty_format("the group's offsets are still committed");
+    if (!group.empty() && !from.empty()) note_committed_offsets(range.partitions);
     ignore_closed_pipes();  // `| head` must not keep it from leaving its group
     Signals signals;        // before librdkafka starts its threads
     ASSIGN_OR_RETURN(const RdKafka consumer, make_consumer(range));

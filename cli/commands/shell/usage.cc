@@ -8,6 +8,8 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+#include "cli/cluster/position.h"
 #include "cli/commands/shell/shell.h"
 #include "cli/help/page.h"
 #include "cli/help/suggestions.h"
@@ -54,6 +56,31 @@ bool looks_like_option(const std::string& word) {
     return word.size() > 1 && word[0] == '-' && word != "--" && !absl::ascii_isdigit(word[1]);
 }
 
+bool reads_from_position(const help::Command& command) {
+    const help::Argument* from = command.option("--from");
+    return from != nullptr && from->value == "POSITION";
+}
+
+/// What to write for an option of other tools that is no option here; empty if there is nothing.
+std::string instead_of_option(const help::Command& command, const std::string& name) {
+    if (name == "--tail" && reads_from_position(command))
+        return "for the last 10 messages of each partition, write --from -10";
+    const std::string argument = name == "-t" ? "TOPIC" : absl::AsciiStrToUpper(name.substr(2));
+    for (const help::Argument& positional : command.positionals)
+        if (positional.value == argument)
+            return "leave it out, as in '" + command.path + " " + argument + "'";
+    return "";
+}
+
+/// In kcat and rpk, -o is the offset to start at.
+std::string with_position_hint(const help::Command& command, const std::string& message) {
+    absl::string_view rest = message;
+    if (!reads_from_position(command) || !absl::ConsumePrefix(&rest, "--output: ")) return message;
+    const std::string value(rest.substr(0, rest.find(" not in ")));
+    if (!Position::parse(value, 0).ok()) return message;
+    return "-o is the output format; did you mean --from " + value + "?";
+}
+
 /// Names the first word that the parser could not place; empty if it is neither an option nor a
 /// command. It usually causes the parser's own error: the value of a mistyped option is taken
 /// for an argument.
@@ -66,6 +93,8 @@ std::string unknown_word(const CLI::App& app, const CLI::App& command) {
             const help::Command last = describe_command(innermost(app));
             if (&command != &innermost(app) && last.option(name) != nullptr)
                 return message + " here; write it after '" + last.path + "'";
+            const std::string instead = instead_of_option(described, name);
+            if (!instead.empty()) return message.append("; ").append(instead);
             const std::string similar = help::similar_option(described, name);
             if (!similar.empty()) message += "; did you mean " + similar + "?";
             return message;
@@ -144,8 +173,10 @@ int report_parse_error(const CLI::App& app, const CLI::ParseError& error) {
         if (!unknown.empty()) print_error(unknown);
         std::fputs(help::page(command).c_str(), stderr);
     } else {
-        print_error((unknown.empty() ? with_short_limits(error.what()) : unknown) +
-                    "\nTo see how: " + command.path + " --help");
+        const std::string problem =
+            unknown.empty() ? with_position_hint(command, with_short_limits(error.what()))
+                            : unknown;
+        print_error(problem + "\nTo see how: " + command.path + " --help");
     }
     return static_cast<int>(Exit::usage);
 }

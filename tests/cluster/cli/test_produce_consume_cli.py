@@ -143,6 +143,14 @@ def test_a_group_goes_on_where_it_stopped(running):
     assert "readers" in [g["group"] for g in running("group", "list", "-o", "json").json]
 
 
+def test_a_group_with_offsets_notes_that_from_does_not_apply(running):
+    running.produce("noted", ["a"])
+    first, second = (running("consume", "noted", "-g", "noter", "--from", "beginning", "-e") for _ in range(2))
+    assert (first.out, second.out) == ("a\n", "")
+    assert "committed offsets" not in first.err
+    assert "To reset them: moldau group seek noter noted --to beginning" in second.err
+
+
 def test_group_seek(running):
     running.produce("sought", [str(i) for i in range(5)])
     running("consume", "sought", "-g", "seeker", "-e")
