@@ -1,14 +1,19 @@
 // backup create, list and verify.
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_cat.h"
 #include "cli/backups/backup_choice.h"
+#include "cli/client/profile.h"
 #include "cli/cluster/backups.h"
 #include "cli/commands/common/options.h"
+#include "cli/local/bucket.h"
+#include "cli/local/folder.h"
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/time_text.h"
+#include "common/config/broker_options.h"
 #include "services/backup/verify.h"
 
 namespace cli {
@@ -131,14 +136,33 @@ struct BackupList {
     }
 };
 
+/// Chooses the bucket of the cluster in ./.moldau, unless `choice` or the environment names another
+/// bucket or cluster.
+base::Result<BackupChoice> or_local_bucket(BackupChoice choice) {
+    if (!choice.url.empty() || !choice.store_file.empty() || !choice.store_options.empty() ||
+        !choice.configuration.file.empty() || !choice.configuration.set.empty())
+        return choice;
+    const auto options = local::bucket_options(local::kDefaultDirectory);
+    if (options.empty()) return choice;
+    ASSIGN_OR_RETURN(const ClusterTarget target, choose_target({}));
+    ASSIGN_OR_RETURN(const auto properties, choice.configuration.read());
+    if (!target.bootstrap.empty() || std::getenv("MOLDAU_BROKERS") != nullptr ||
+        broker::settings_from(properties).static_configs.contains(config::bucket_url))
+        return choice;
+    print_note("using the bucket of the cluster in ./.moldau");
+    choice.configuration.set = options;
+    return choice;
+}
+
 struct BackupVerify {
     Common common;
     BackupChoice choice;
 
     base::Status run() const {
         constexpr size_t threads = 4;
-        ASSIGN_OR_RETURN(const auto bucket, choice.open());
-        ASSIGN_OR_RETURN(const auto manifest, choice.find(*bucket));
+        ASSIGN_OR_RETURN(const BackupChoice source, or_local_bucket(choice));
+        ASSIGN_OR_RETURN(const auto bucket, source.open());
+        ASSIGN_OR_RETURN(const auto manifest, source.find(*bucket));
         const kafka::BackupSummary summary = backup::summary_of(manifest);
         ASSIGN_OR_RETURN(
             const auto result,

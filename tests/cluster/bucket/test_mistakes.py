@@ -69,6 +69,17 @@ def test_nothing_is_uploaded_to_the_mount_point_of_an_unmounted_folder(cluster, 
     assert cluster.consume("events") == values
 
 
+def test_verify_finds_the_local_bucket_unless_another_cluster_is_named(tmp_path):
+    with contextlib.closing(Cluster(tmp_path / ".moldau")) as cluster:
+        cluster.start("--bucket")
+        cluster("backup", "create")
+    verified = moldau("backup", "verify", cwd=tmp_path)
+    assert "is intact" in verified.out and "./.moldau" in verified.err, verified
+    for other in ({"MOLDAU_BROKERS": "localhost:1"}, {"MOLDAU_BUCKET_URL": str(tmp_path / "other")}):
+        refused = moldau("backup", "verify", cwd=tmp_path, env=other)
+        assert refused.code != OK and "--config" in refused.err, refused
+
+
 def test_a_second_cluster_leaves_the_bucket_of_a_local_one_alone(cluster, tmp_path):
     cluster.start("--bucket")
     tiered.create(cluster, "events")
