@@ -1,6 +1,15 @@
+#include <ifaddrs.h>
+#include <netdb.h>
+
+#include <algorithm>
+#include <array>
 #include <cstdio>
 #include <nlohmann/json.hpp>
+#include <optional>
+#include <set>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "broker/exposure.h"
 #include "broker/node/start_check.h"
 #include "broker/settings.h"
@@ -13,6 +22,7 @@
 #include "common/config/options_doc.h"
 #include "common/config/problems.h"
 #include "common/io/host.h"
+#include "common/io/loopback.h"
 
 namespace cli {
 namespace {
@@ -35,6 +45,45 @@ std::vector<ListenerRow> listeners_of(const config::ServerProperties& properties
     if (const auto& own = properties.controller_listener)
         out.push_back({own->name, listens_on(own->host, own->port), settings.cluster.address});
     return out;
+}
+
+std::set<std::string> interface_addresses() {
+    std::set<std::string> out;
+    ifaddrs* all = nullptr;
+    if (::getifaddrs(&all) != 0) return out;
+    for (const ifaddrs* one = all; one != nullptr; one = one->ifa_next) {
+        std::array<char, NI_MAXHOST> text{};
+        if (one->ifa_addr == nullptr) continue;
+        const socklen_t size =
+            one->ifa_addr->sa_family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
+        if (::getnameinfo(one->ifa_addr, size, text.data(), text.size(), nullptr, 0,
+                          NI_NUMERICHOST) == 0)
+            out.insert(text.data());
+    }
+    ::freeifaddrs(all);
+    return out;
+}
+
+/// Finds a voter that has the id of another machine, as when `{ordinal}` counts from 1 and the
+/// voters from 0. Names are not resolved, so that the check does not wait for DNS.
+std::optional<std::string> misplaced_voter(const std::vector<config::VoterConfig>& voters,
+                                           base::BrokerId id) {
+    const auto short_name = [](const std::string& host) {
+        return absl::AsciiStrToLower(host.substr(0, host.find('.')));
+    };
+    const std::set<std::string> addresses = interface_addresses();
+    const auto is_here = [&](const config::VoterConfig& voter) {
+        return !io::is_loopback(voter.host) &&
+               (addresses.contains(voter.host) ||
+                short_name(voter.host) == short_name(io::host_name()));
+    };
+    const auto own = std::ranges::find(voters, id.value, &config::VoterConfig::id);
+    if (own == voters.end() || io::is_loopback(own->host) || is_here(*own)) return std::nullopt;
+    const auto here = std::ranges::find_if(voters, is_here);
+    if (here == voters.end()) return std::nullopt;
+    return absl::StrCat("node.id is ", id.value, ", but controller.quorum.voters has node ",
+                        id.value, " on ", own->host, " and node ", here->id, " on this machine, ",
+                        here->host, "; make the ids agree");
 }
 
 using broker::Exposure;
@@ -66,6 +115,8 @@ struct Check {
             return refuse(problems);
         ASSIGN_OR_RETURN(const auto properties, config::read_server_properties(sources));
         const auto settings = broker::settings_from(properties);
+        if (const auto problem = misplaced_voter(properties.voters, settings.id))
+            return refuse({config::ConfigProblem{"", *problem}});
         log_to_stderr("warning");
         if (const auto status = broker::check_start(settings); !status.ok())
             return refuse({config::ConfigProblem{"", base::message(status)}});

@@ -5,6 +5,7 @@ import pathlib
 import pytest
 
 from tests.harness.command import ERROR, OK, moldau
+from tests.support.skips import require_namespaces
 
 TLS = ["listeners=SSL://127.0.0.1:0"]
 SASL = ["listeners=SASL_PLAINTEXT://127.0.0.1:0"]
@@ -31,3 +32,22 @@ def test_check_fails_where_serve_does(cause: str, tmp_path: pathlib.Path) -> Non
     assert not (tmp_path / "new").exists()
     served = moldau("serve", *settings)
     assert served.code != OK and problem["problem"] in served.err
+
+
+@pytest.mark.parametrize(("hosts", "code"), [
+    ("kafka1 kafka2 kafka3", ERROR),
+    ("kafka1.example kafka2.example kafka3.example", ERROR),
+    ("192.0.2.1 192.0.2.2 192.0.2.3", ERROR),
+    ("kafka0 kafka1 kafka2", OK),
+    ("kafka1 192.0.2.1 localhost", OK),
+    ("a b c", OK),
+])
+def test_check_rejects_node_1_on_the_machine_of_voter_0(hosts: str, code: int, tmp_path: pathlib.Path) -> None:
+    require_namespaces()
+    machine = ["unshare", "--map-root-user", "--net", "--uts", "sh", "-c",
+               'hostname kafka1 && ip address add 192.0.2.1/32 dev lo && exec "$@"', "sh"]
+    voters = ",".join(f"{node}@{host}:19092" for node, host in enumerate(hosts.split()))
+    checked = moldau("config", "check", "--set=node.id={ordinal}", f"--set=controller.quorum.voters={voters}",
+                     f"--set=log.dirs={tmp_path}", under=machine)
+    assert checked.code == code, checked
+    assert ("node 0 on this machine" in checked.err) == (code == ERROR)
