@@ -4,55 +4,29 @@ import shlex
 
 import pytest
 
-from tests.cluster.docs.operator_rights import RIGHTS, as_operator, one_cluster, primary_and_standby
-from tests.cluster.docs.pages import ORDERS, cluster, given, run, steps_of, waiting_for
+from tests.cluster.docs.operator_rights import ORDERS, RIGHTS, as_operator, one_cluster, primary_and_standby
+from tests.cluster.docs.pages import as_typed, cluster, given, run, steps_of, waiting_for
 from tests.harness.apache_kafka import install_kafka
 from tests.harness.paths import ROOT
 from tests.support.link import KAFKA_SETTINGS, SourceKafka
 
-WITH_ACLS = cluster("--set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                    "--set super.users=User:ANONYMOUS")
-# A second cluster for links to copy.
-FILL_SOURCE = [*given("export MOLDAU_BROKERS=localhost:9192"), *ORDERS, *given("unset MOLDAU_BROKERS")]
-SOURCE = [*cluster("--brokers 1", "--dir source", "--port 9192"), *FILL_SOURCE]
-# Each page, with the set-up that it assumes.
-PAGES = {
-    "local-cluster": [],
-    "aimed-faults": [],
-    "application-tests": [],
-    "command-line": [*WITH_ACLS, *ORDERS],
-    "records": [*cluster(), *ORDERS],
-    "groups": cluster(),
-    "client": [*cluster(), *ORDERS],
-    "python": [*cluster(), *ORDERS],
-    "console": [*cluster(), *ORDERS],
-    "monitoring": [*cluster(), *ORDERS],
-    "lab": [*cluster(), *ORDERS],
-    "links": [*cluster(), *SOURCE],
-    "tiering": [],
-    "backup": [],
-    "runbooks/alerts": cluster(),
-    "runbooks/authority": given("moldau certificate make moldau-node --dir old --host moldau-0"),
-    "runbooks/compaction": cluster(),
-    "runbooks/debugging": [*cluster(), *ORDERS],
-    "runbooks/disaster": [*cluster(), *SOURCE],
-    "runbooks/disks": [*cluster(), *ORDERS],
-    "runbooks/partitions": [*cluster("--brokers 5", "--set balancer.enable=false"), *ORDERS],
-    "runbooks/restart": [*cluster(), *ORDERS],
-    "runbooks/scaling": [*cluster("--set balancer.settle.ms=1000"), *ORDERS],
-    "runbooks/undelete": cluster("--set deleted.topic.min.free.percent=0"),
-    "runbooks/upgrade": [*cluster(), *given("ln -s build/release new")],
-}
+# No page has a set-up here: each creates what it needs.
+PAGES = [
+    "local-cluster", "aimed-faults", "application-tests", "command-line", "records", "groups", "client", "python",
+    "console", "monitoring", "lab", "links", "tiering", "backup", "runbooks/alerts", "runbooks/authority",
+    "runbooks/compaction", "runbooks/debugging", "runbooks/disaster", "runbooks/disks", "runbooks/partitions",
+    "runbooks/restart", "runbooks/scaling", "runbooks/undelete", "runbooks/upgrade",
+]
 # The same on secured clusters, beside a topic that the operator can't see.
 OPERATED = {
     "runbooks/compaction": one_cluster("runbooks/compaction"),
     "runbooks/debugging": one_cluster("runbooks/debugging"),
     "runbooks/disaster": primary_and_standby("runbooks/disaster"),
-    "runbooks/disks": one_cluster("runbooks/disks"),
+    "runbooks/disks": [*one_cluster("runbooks/disks"), *given("moldau topic create addresses")],
     "runbooks/partitions": one_cluster("runbooks/partitions", "--brokers 5", "--set balancer.enable=false"),
     "runbooks/restart": one_cluster("runbooks/restart"),
     "runbooks/scaling": one_cluster("runbooks/scaling", "--set balancer.settle.ms=1000"),
-    "runbooks/upgrade": [*one_cluster("runbooks/upgrade"), *given("ln -s build/release new")],
+    "runbooks/upgrade": one_cluster("runbooks/upgrade"),
 }
 # For each example, a command that succeeds once the example has worked.
 RESULTS = {
@@ -81,7 +55,7 @@ PROGRAM"""
 
 @pytest.mark.parametrize("page", PAGES)
 def test_page(tmp_path, page):
-    run([*PAGES[page], *steps_of(f"docs/{page}.md")], tmp_path)
+    run(as_typed(f"docs/{page}.md"), tmp_path)
 
 
 @pytest.mark.parametrize("page", OPERATED)
@@ -91,12 +65,15 @@ def test_runbook_with_least_privilege(tmp_path, page):
 
 
 def test_moving_from_kafka(tmp_path):
+    """The page's reader has a Kafka with data."""
     kafka = SourceKafka(install_kafka(), tmp_path / "kafka", 9192, ids=[0])
     kafka.make(KAFKA_SETTINGS)
     steps = [step._replace(text=step.text.replace("kafka-0:9092", kafka.addresses()))
-             for step in steps_of("docs/runbooks/from-kafka.md")]
-    run([*given(f"{shlex.join(kafka.command(0))}  # until Ctrl-C"), *cluster(),
-         *waiting_for(f"moldau topic list -b {kafka.addresses()}"), *FILL_SOURCE, *steps], tmp_path)
+             for step in as_typed("docs/runbooks/from-kafka.md")]
+    run([*given(f"{shlex.join(kafka.command(0))}  # until Ctrl-C"),
+         *waiting_for(f"moldau topic list -b {kafka.addresses()}"),
+         *given(f"export MOLDAU_BROKERS={kafka.addresses()}"), *ORDERS, *given("unset MOLDAU_BROKERS"),
+         *steps], tmp_path)
 
 
 def test_all_examples_after_the_readme(tmp_path):

@@ -2,7 +2,7 @@
 
 import re
 
-from tests.cluster.docs.pages import ORDERS, cluster, given, waiting_for
+from tests.cluster.docs.pages import cluster, given, waiting_for
 from tests.harness.paths import ROOT
 
 ROW = re.compile(r"^\| \[[^]]+\]\((runbooks/[\w-]+)\.md\) \|(.*)\|(.*)\|$", re.MULTILINE)
@@ -10,6 +10,9 @@ ROW = re.compile(r"^\| \[[^]]+\]\((runbooks/[\w-]+)\.md\) \|(.*)\|(.*)\|$", re.M
 RIGHTS = {page: (re.findall("[A-Z_]{4,}", on_cluster), re.findall("[A-Z_]{4,}", on_topics))
           for page, on_cluster, on_topics in ROW.findall((ROOT / "docs/security.md").read_text(encoding="utf-8"))}
 NAMED_TOPICS = "--topic orders --topic addresses"
+ORDERS = given("moldau topic create orders --partitions 3",
+               """printf '%s:{"item": "tea", "cents": 450}\\n' ann bob carl dora | moldau produce orders -K :""",
+               "moldau consume orders --group billing --exit")
 HIDDEN_TOPIC = given("moldau topic create ledger --partitions 5", "seq 100 | moldau produce ledger")
 # The rights that docs/links.md requires at a link's source.
 LINK_RIGHTS = given("moldau acl allow link --operation read --operation describe-configs --topic orders",
@@ -50,7 +53,7 @@ def primary_and_standby(page):
 def as_operator(steps):
     """A denial fails the page even if its command succeeds, as the command may then have left something out."""
     steps = [step._replace(text=re.sub(r"--source \S+", r"\g<0> --source-config link.properties", step.text))
-             for step in steps]
+             for step in steps if not step.is_set_up]
     return [*given("unset MOLDAU_BROKERS", "export MOLDAU_COMMAND_CONFIG=operator.properties"),
             *steps,
             *given("! grep -r --include='*.log' -I 'authorization failed, User:operator' .",

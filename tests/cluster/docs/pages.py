@@ -17,7 +17,7 @@ from tests.harness.paths import BINARY, ROOT
 from tests.harness.waiting import TIMEOUT_SECONDS
 from tests.support.skips import require_namespaces
 
-PARTS = re.compile(r"^<!-- (?P<directive>not run|wait until|until Ctrl-C):? ?(?P<argument>.*?) -->$"
+PARTS = re.compile(r"^<!-- (?P<directive>not run|set-up|wait until|until Ctrl-C):? ?(?P<argument>.*?) -->$"
                    r"|^```(?P<language>\w*)\n(?P<fenced>(?s:.*?))^```$"
                    r"|(?<=\n\n)(?P<indented> {4}.*\n(?:\n* {4}.*\n)*)", re.MULTILINE)
 # Distinguishes a block of commands from a block of settings or output.
@@ -26,6 +26,7 @@ COMMAND = re.compile(r"^\s*(\$ |(\S*/)?moldau [a-z]|(echo|printf|cat|curl|mkdir|
 # A command in inline code, or one that a quoted log line suggests.
 INLINE_COMMAND = re.compile(r"(?:`|to allow it: )(moldau [^`\n]+)")
 ENDLESS = "until Ctrl-C"
+NEEDS_CLUSTER = re.compile(r"\[a running cluster\]\((\.\./)?local-cluster\.md\)")
 PAGE_SECONDS = 600  # the lab's page has several runs
 
 
@@ -33,6 +34,7 @@ class Step(NamedTuple):
     place: str  # README.md:12
     text: str  # for bash
     runs: bool = True
+    is_set_up: bool = False
 
 
 def is_complete(command):
@@ -68,7 +70,7 @@ def parse(text, name):
     mark = None  # the directive for the next block
     for part in PARTS.finditer(text):
         line = text.count("\n", 0, part.start()) + 1
-        if part["directive"] in ("not run", ENDLESS):
+        if part["directive"] in ("not run", "set-up", ENDLESS):
             mark = part["directive"]
             continue
         runs = mark != "not run"
@@ -79,7 +81,7 @@ def parse(text, name):
             yield Step(f"{name}:{line}", f"python3 - <<'PROGRAM'{comment}\n{part['fenced']}PROGRAM", runs)
         elif part["language"] == "sh" or COMMAND.search(part["indented"] or ""):
             for offset, command in shell_commands(part["indented"] or part["fenced"]):
-                yield Step(f"{name}:{line + offset + bool(part['fenced'])}", command, runs)
+                yield Step(f"{name}:{line + offset + bool(part['fenced'])}", command, runs, mark == "set-up")
         mark = None
 
 
@@ -184,6 +186,8 @@ def cluster(*options):
                  f"--set group.initial.rebalance.delay.ms=0 {' '.join(options)}")
 
 
-ORDERS = given("moldau topic create orders --partitions 3",
-               """printf '%s:{"item": "tea", "cents": 450}\\n' ann bob carl dora | moldau produce orders -K :""",
-               "moldau consume orders --group billing --exit")
+def as_typed(page):
+    """The steps of a page. They follow the start of a cluster with the defaults only if the page asks for one."""
+    needs_cluster = NEEDS_CLUSTER.search((ROOT / page).read_text(encoding="utf-8"))
+    start = given(f"moldau local start --detach --timeout {TIMEOUT_SECONDS}") if needs_cluster else []
+    return [*start, *steps_of(page)]

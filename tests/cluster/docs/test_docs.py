@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.cluster.docs.pages import cluster, given, moldau_arguments, parse, run, steps_of, waiting_for
+from tests.cluster.docs.pages import as_typed, cluster, given, moldau_arguments, parse, run, steps_of, waiting_for
 from tests.harness.command import OK, moldau
 from tests.harness.paths import ROOT
 
@@ -16,11 +16,11 @@ def test_the_readme_and_then_an_example(tmp_path):
 
 
 def test_grpc(tmp_path):
-    run([*cluster(), *steps_of("docs/grpc.md")], tmp_path)
+    run(as_typed("docs/grpc.md"), tmp_path)
 
 
 def test_apply(tmp_path):
-    run(steps_of("docs/apply.md"), tmp_path)
+    run(as_typed("docs/apply.md"), tmp_path)
 
 
 def test_the_commands_of_all_pages_parse():
@@ -52,6 +52,8 @@ Settings:
 
     key=value
 
+<!-- set-up -->
+
 ```sh
 for id in 0 1; do
     echo $id
@@ -62,8 +64,8 @@ done
 
 def test_steps_are_extracted_from_a_page():
     assert list(parse(PAGE, "page")) == [
-        ("page:4", "echo one \\\n    two", True), ("page:10", "moldau a", False), ("page:12", "moldau b", False),
-        ("page:19", "for id in 0 1; do\n    echo $id\ndone", True)]
+        ("page:4", "echo one \\\n    two", True, False), ("page:10", "moldau a", False, False),
+        ("page:12", "moldau b", False, False), ("page:21", "for id in 0 1; do\n    echo $id\ndone", True, True)]
     assert moldau_arguments("A=1 ./moldau consume a -f '' | moldau produce b >moldau  # c") == [
         ["consume", "a", "-f", ""], ["produce", "b"]]
 
