@@ -1,5 +1,7 @@
 """The files that ./dev release has built."""
 
+import re
+
 from moldau import __version__ as VERSION
 
 from tests.deploy.manifests import output
@@ -21,3 +23,13 @@ def assert_licences(prefix):
     assert {"libssl3", "libgnutls30", "libstdc++6", "libcli11-dev"} <= packages
     assert {path.parent.name for path in prefix.glob("share/doc/*/copyright")} == packages | {"moldau"}
     assert (prefix / "share/common-licenses/LGPL-3").is_file()
+
+
+def assert_glibc_2_34_suffices(prefix):
+    """The loader refuses a file that lists a newer version, whether or not a symbol uses it."""
+    for path in [prefix / "bin/moldau", *prefix.glob("lib/moldau/**/*.so*")]:
+        needs = output("readelf", "--wide", "--version-info", path).partition("Version needs")[2]
+        for version in re.findall(r"Name: GLIBC_(\S+)", needs):
+            assert re.fullmatch(r"[\d.]+", version) and int(version.split(".")[1]) <= 34, (path, version)
+        # libgcc_s is the system's, and the oldest systems with that glibc have GCC 11.
+        assert all(int(major) <= 11 for major in re.findall(r"Name: GCC_(\d+)", needs)), path

@@ -25,6 +25,11 @@ printf '%s\\n' 'load 1s' 'set ahead the clock of broker 1 by 1h' 'lose power of 
     'wait until in sync, at most 60s' 'load 1s' 'expect lost = 0' >faults.lab
 moldau lab run --scenario faults.lab
 """
+# A short scenario for `moldau lab test`.
+PROGRAM_FAULTS = """
+printf '%s\\n' 'wait until processed' 'aim close after Produce topic={output}' 'wait until it shows' heal \\
+    'wait until processed' 'lose power of broker 0' heal 'wait until processed' >faults.lab
+"""
 
 
 class Root:

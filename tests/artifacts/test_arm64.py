@@ -2,7 +2,7 @@
 
 import shlex
 
-from tests.artifacts.dist import assert_licences, unpack
+from tests.artifacts.dist import assert_glibc_2_34_suffices, assert_licences, unpack
 from tests.cluster.docs import pages
 
 NODES = range(3)
@@ -19,6 +19,7 @@ def serve(node):
 def test_three_brokers_serve_the_two_programs_of_the_readme(tmp_path, monkeypatch):
     program = unpack("arm64", tmp_path / "my programs")
     assert_licences(program.parents[1])
+    assert_glibc_2_34_suffices(program.parents[1])
     # The cross compiler's folder provides glibc.
     emulated = tmp_path / "emulated"
     emulated.write_text(f'#!/bin/sh\nexec qemu-aarch64 -L /usr/aarch64-linux-gnu {shlex.quote(str(program))} "$@"\n')

@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from tests.artifacts.dist import assert_licences, unpack
+from tests.artifacts.dist import assert_glibc_2_34_suffices, assert_licences, unpack
 from tests.artifacts.roots import FAILOVER, LAB, SYSTEMS, empty_root
 from tests.harness.paths import ROOT
 
@@ -24,6 +24,10 @@ def test_licences(root):
     assert_licences(root.path / PREFIX)
 
 
+def test_glibc_2_34_suffices(root):
+    assert_glibc_2_34_suffices(root.path / PREFIX)
+
+
 def test_failover(root):
     root.run(FAILOVER)
 
@@ -32,7 +36,7 @@ def test_the_lab_finds_its_shims(root):
     root.run(LAB)
 
 
-def test_only_glibc_is_loaded_from_the_system(root):
+def test_only_glibc_and_libgcc_are_loaded_from_the_system(root):
     plugins = root.path / "usr/lib/x86_64-linux-gnu/sasl2"
     plugins.mkdir()
     shutil.copy(root.path / PREFIX / "lib/moldau/libz.so.1", plugins / "libplugin.so")
@@ -40,7 +44,7 @@ def test_only_glibc_is_loaded_from_the_system(root):
                         echo hello | LD_DEBUG=files moldau produce greetings 2>&1""")
     loaded = re.findall(r"calling init: (.*)/(.*?)\.so", trace)
     assert {name for folder, name in loaded if PREFIX not in folder} - {"libdl", "libpthread", "librt"} == {
-        "ld-linux-x86-64", "libc", "libm", "libresolv"}
+        "ld-linux-x86-64", "libc", "libgcc_s", "libm", "libresolv"}
 
 
 def test_a_key_store_with_legacy_ciphers(root):
@@ -69,3 +73,15 @@ def test_authorities_where_fedora_has_them(root):
         moldau topic create greetings
         echo hello | moldau produce greetings
         moldau schema list --registry https://localhost:8081""")
+
+
+@pytest.mark.parametrize("system", SYSTEMS)
+def test_the_runbook_installs_a_service(system):
+    """systemd does not run in the root, but its tools resolve the unit, its program and its user."""
+    page = (ROOT / "docs/runbooks/three-machines.md").read_text(encoding="utf-8")
+    commands = re.findall(r"^    ((?:tar|systemd-sysusers|mkdir|cp|moldau config) .*)", page, re.MULTILINE)
+    with empty_root(system) as root:
+        root.install("systemd")
+        root.run("\n".join(["cd /dist", *commands[:-1], "id moldau", "systemd-analyze verify moldau@node.service",
+                            "systemctl enable moldau@node",
+                            f"unshare --uts sh -c 'hostname moldau-0 && {commands[-1]}'"]), user="root")

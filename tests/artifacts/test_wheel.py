@@ -1,11 +1,12 @@
 """The wheel, installed without privileges into a virtual environment whose path has a blank."""
 
 import re
+import shutil
 
 import pytest
 
-from tests.artifacts.dist import assert_licences
-from tests.artifacts.roots import FAILOVER, SYSTEMS, empty_root
+from tests.artifacts.dist import DIST, assert_glibc_2_34_suffices, assert_licences
+from tests.artifacts.roots import FAILOVER, PROGRAM_FAULTS, SYSTEMS, empty_root
 from tests.harness.paths import ROOT
 
 ACTIVATE = 'source "$HOME/my env/bin/activate"\n'
@@ -34,17 +35,34 @@ def root(request):
     with empty_root(request.param) as root:
         root.install("python3-venv")
         root.run(f'python3 -m venv "$HOME/my env"\n{ACTIVATE}'
-                 "pip install --quiet --no-compile /dist/*.whl pytest pytest-xdist kafka-python", online=True)
+                 "pip install --quiet --no-compile /dist/*.whl pytest pytest-xdist kafka-python confluent-kafka",
+                 online=True)
         yield root
 
 
-def test_licences(root):
+def bundle_in(root):
     bundle, = root.path.glob("home/nobody/my env/lib/*/site-packages/moldau_broker/bundle")
-    assert_licences(bundle)
+    return bundle
+
+
+def test_licences(root):
+    assert_licences(bundle_in(root))
+
+
+def test_glibc_2_34_suffices(root):
+    assert list(DIST.glob("*-manylinux_2_34_x86_64.whl"))
+    assert_glibc_2_34_suffices(bundle_in(root))
 
 
 def test_the_command(root):
     root.run(ACTIVATE + FAILOVER)
+
+
+def test_the_lab_tests_a_program(root):
+    shutil.copy(ROOT / "examples/failover/billing.py", root.path / "opt")
+    assert "exactly once and in order" in root.run(
+        ACTIVATE + PROGRAM_FAULTS
+        + "moldau lab test --input orders --output invoices --scenario faults.lab -- python3 /opt/billing.py")
 
 
 def test_the_fixture_with_xdist(root):

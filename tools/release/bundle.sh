@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# bundle.sh BUILD DIR [SYSROOT]: fills DIR with the program of the folder BUILD and all its libraries but glibc.
-# With SYSROOT, the program is cross-built for arm64.
+# bundle.sh BUILD DIR [SYSROOT]: fills DIR with the program of the folder BUILD and all its libraries but glibc and
+# libgcc_s. With SYSROOT, the program is cross-built for arm64.
 set -euo pipefail
 build=$1 dir=$2 sysroot=${3:-}
 sources=$(dirname "${BASH_SOURCE[0]}")/../..
@@ -18,13 +18,17 @@ install -D --strip --strip-program "$triplet-strip" -t "$dir/lib/moldau" "$build
 # shellcheck disable=SC2016  # the loader expands it
 patchelf --force-rpath --set-rpath '$ORIGIN/../lib/moldau' "$dir/bin/moldau"
 
-# glibc must match the system's loader and name service modules.
-needed=$("${ldd[@]}" "$dir/bin/moldau" | library_paths | grep -vE '/(ld-linux.*|lib(c|dl|m|pthread|resolv|rt))\.so')
+# glibc must match the system's loader and name service modules. It depends on libgcc_s, so every system has that.
+needed=$("${ldd[@]}" "$dir/bin/moldau" | library_paths |
+    grep -vE '/(ld-linux.*|lib(c|dl|gcc_s|m|pthread|resolv|rt))\.so')
 mapfile -t libraries <<<"$needed"
 legacy_provider=/usr/lib/$triplet/ossl-modules/legacy.so
 install -m 644 -t "$dir/lib/moldau" "${libraries[@]/#/$sysroot}"
 install -D -m 644 -t "$dir/lib/moldau/ossl-modules" "$sysroot$legacy_provider"
+"$sources/tools/release/older_glibc.sh" "$dir" "$triplet"
 
 owners=$(packages_of "$sysroot" "${libraries[@]}" "$legacy_provider" && compiled_in_packages "$sysroot")
 mapfile -t packages <<<"$owners"
 copy_licences "$sysroot" "$dir" "${packages[@]}"
+sed -i "1a One exception: Moldau's tools/release/older_glibc.sh has changed a symbol version in libstdc++.so.6." \
+    "$dir/share/doc/moldau/bundled.txt"

@@ -31,6 +31,10 @@ quietly() {
 pack() {
     local name=moldau-$version-linux-$1
     tools/release/bundle.sh "$2" "$stage/$name" "${@:3}"
+    # systemd finds these when the tarball is unpacked into /usr/local.
+    install -D -m 644 -t "$stage/$name/lib/systemd/system" deploy/systemd/moldau@.service
+    install -D -m 644 -t "$stage/$name/lib/sysusers.d" deploy/systemd/moldau.conf
+    install -D -m 644 -t "$stage/$name/share/doc/moldau/examples" deploy/systemd/node.properties
     tar -C "$stage" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$commit_time" -c "$name" |
         gzip "-$level" >"$stage/out/$name.tar.gz"
 }
@@ -59,7 +63,7 @@ make_wheel() {
     git ls-files -z python | xargs -0 cp --parents -t "$stage"
     cp LICENSE "$stage/python"
     tools/release/bundle.sh "$build" "$stage/python/moldau_broker/bundle"
-    printf '[bdist_wheel]\nplat_name = manylinux_2_36_x86_64\n' >"$stage/python/setup.cfg"
+    printf '[bdist_wheel]\nplat_name = manylinux_2_34_x86_64\n' >"$stage/python/setup.cfg"
     quietly /usr/bin/python3 -I -m build --wheel --no-isolation --outdir "$stage/out" "$stage/python"
 }
 
