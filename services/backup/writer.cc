@@ -28,8 +28,11 @@ constexpr base::Backoff kAttemptBackoff{250, 5000};
 /// Producers wait this long at most, so it grows only if the cut takes longer.
 constexpr base::Backoff kMaxHoldMs{250, 4000};
 
-/// As when nodes with a fixed cluster.id have come back empty. False if it is unknown.
-bool has_only_new_disks(const metadata::Image& before, const metadata::Image& now) {
+/// As when nodes with a fixed cluster.id have come back empty. Disks that were replaced one by one
+/// leave the ids of the topics as they were. False if it is unknown.
+bool has_nothing_in_common(const metadata::Image& before, const metadata::Image& now) {
+    for (const auto& [name, topic] : before.topics())
+        if (now.topic(topic->id) != nullptr) return false;
     std::set<base::Uuid> old_dirs;
     for (const auto& [id, broker] : before.brokers())
         old_dirs.insert(broker->log_dirs.begin(), broker->log_dirs.end());
@@ -127,12 +130,11 @@ base::Status Writer::load_parent(int64_t id, const metadata::Image& image) {
     if (!parent.ok()) return is_unreadable(parent.status()) ? base::ok() : parent.status();
     const auto before = read_image(objects_, *parent);
     if (!before.ok() && !is_unreadable(before.status())) return before.status();
-    if (before.ok() && has_only_new_disks(**before, image))
+    if (before.ok() && has_nothing_in_common(**before, image))
         return base::precondition(
-            fmt::format("no broker has a disk that it had at backup {}, so this may be an empty "
-                        "cluster with the old "
-                        "cluster.id\nRestore that backup. Or, to go on and let it expire: moldau "
-                        "backup create --full",
+            fmt::format("the cluster has none of the disks and topics of backup {}, so it may be "
+                        "an empty cluster with the old cluster.id\nRestore that backup. Or, to go "
+                        "on and let it expire: moldau backup create --full",
                         id));
     // Otherwise all later backups would need the old key.
     ASSIGN_OR_RETURN(const bool can_share, has_current_key(objects_, id));

@@ -189,9 +189,21 @@ def test_an_empty_cluster_with_the_old_id_takes_no_backup(single):
     single.end()
     shutil.rmtree(single.home(0) / "data")
     single.serve()
-    assert "may be an empty cluster" in single("backup", "create", code=ERROR).err
+    assert "an empty cluster with the old" in single("backup", "create", code=ERROR).err
     assert single.back_up("--full")["id"] == 2
     assert single.back_up()["id"] == 3
+
+
+def test_backups_go_on_after_all_disks_were_replaced_one_by_one(site):
+    site("topic", "create", "events", "-p", 1)
+    site.produce("events", OLD)
+    site.back_up()
+    for node in (0, 1, 2):
+        site.kill(node)
+        shutil.rmtree(site.home(node) / "data")
+        site.serve(node)
+        site.wait_until_healthy()
+    assert site.back_up()["id"] == 2
 
 
 def test_three_brokers_are_restored_into_one(site, store, tmp_path):
