@@ -35,6 +35,9 @@ void return_free_heap_of_thread() {
 void limit_free_heap() {
     mallopt(M_TRIM_THRESHOLD, max_free_heap_bytes);
     mallopt(M_TOP_PAD, 0);
+    // The C library would collect millions of small free blocks, and then merge them all in one
+    // call.
+    mallopt(M_MXFAST, 0);
     // Otherwise this would now stay at 128 KiB, and each batch would be mapped and unmapped.
     mallopt(M_MMAP_THRESHOLD, 8 << 20);
 }
