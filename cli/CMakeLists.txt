@@ -58,7 +58,8 @@ moldau_library(cli
         commands/links/link.cc commands/links/link_checks.cc commands/links/link_cut_over.cc
         commands/links/link_reverse.cc
         commands/local/local.cc commands/local/local_links.cc commands/local/local_logs.cc
-        commands/local/local_aim.cc commands/local/local_scaling.cc commands/local/local_status.cc
+        commands/local/local_aim.cc commands/local/local_disks.cc
+        commands/local/local_scaling.cc commands/local/local_status.cc
         commands/node/config.cc commands/node/config_explain.cc commands/node/config_migrate.cc commands/node/metrics.cc
         commands/node/serve.cc
         commands/records/consume.cc commands/records/produce.cc commands/records/transaction.cc
@@ -77,6 +78,7 @@ moldau_library(cli
         links/link_view.cc links/link_wait.cc links/log_cursor.cc links/reversal_plan.cc links/rights_verify.cc
         links/source_survey.cc
         local/bucket.cc local/cluster.cc local/discovery.cc local/faults.cc local/folder.cc local/foreground.cc
+        local/api.cc local/faulty_disk.cc local/power_loss.cc local/subprocess.cc
         local/port.cc local/port_claim.cc local/properties.cc local/security.cc local/variables.cc
         node/certificates.cc node/configuration.cc node/image_sources.cc node/image_tls.cc
         node/image_users.cc node/logging.cc node/own_node.cc node/service_manager.cc

@@ -115,6 +115,27 @@ AimedFaults::RulePtr AimedFaults::find_hit(const kafka::Request& request, const 
     return nullptr;
 }
 
+std::optional<int> AimedFaults::fail_registry_request(const std::string& peer) const {
+    const auto armed = rules();
+    for (const ArmedRule& one : *armed) {
+        if (!one.rule.registry_status || one.rule.broker.value_or(broker_) != broker_ ||
+            !one.rule.hits(files_.count_match(one.id)))
+            continue;
+        count_hit(one, "SchemaRegistry", peer);
+        return one.rule.registry_status;
+    }
+    return std::nullopt;
+}
+
+void AimedFaults::count_hit(const ArmedRule& armed, std::string_view api,
+                            std::string_view peer) const {
+    // A rule that hits every request would flood the log.
+    constexpr uint64_t max_logged_hits = 20;
+    if (const uint64_t hit = files_.count_hit(armed.id); hit <= max_logged_hits)
+        spdlog::warn("aimed fault {} `{}` hit {} from {} (hit {})", armed.id, armed.text, api, peer,
+                     hit);
+}
+
 void AimedFaults::intercept(const kafka::Request& request, CallPtr call,
                             std::shared_ptr<Responder> responder, Dispatch dispatch) {
     const RulePtr hit = find_hit(request, *call);
@@ -131,11 +152,7 @@ void AimedFaults::intercept(const kafka::Request& request, CallPtr call,
 
 void AimedFaults::strike(const ArmedRule& armed, const kafka::Request& request, const Call& call,
                          Responder& responder, base::Function<void()> go_on) {
-    // A rule that hits every request would flood the log.
-    constexpr uint64_t max_logged_hits = 20;
-    if (const uint64_t hit = files_.count_hit(armed.id); hit <= max_logged_hits)
-        spdlog::warn("aimed fault {} `{}` hit {} from {} (hit {})", armed.id, armed.text,
-                     request.api->name, call.client_host, hit);
+    count_hit(armed, request.api->name, call.client_host);
     const std::string reason = "aimed fault " + std::to_string(armed.id);
     switch (armed.rule.action) {
         case FaultRule::Action::close:

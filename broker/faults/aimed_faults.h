@@ -3,7 +3,9 @@
 #include <list>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "broker/faults/rule_files.h"
@@ -28,6 +30,8 @@ class AimedFaults {
 
     /// Replaces a call of `dispatch`, on the connection's shard.
     void intercept(const kafka::Request&, CallPtr, std::shared_ptr<Responder>, Dispatch dispatch);
+    /// The HTTP status with which a rule fails this request to the schema registry. Thread-safe.
+    std::optional<int> fail_registry_request(const std::string& peer) const;
     /// Disarms all rules, and returns once the requests that they held have been released.
     void stop();
 
@@ -55,6 +59,7 @@ class AimedFaults {
     bool is_armed(uint32_t id) const;
     /// Counts the request for each rule that it matches, until one hits it. Null: none does.
     RulePtr find_hit(const kafka::Request&, const Call&) const;
+    void count_hit(const ArmedRule&, std::string_view api, std::string_view peer) const;
     /// Carries out the rule's action. `go_on` continues as if there were no rule.
     void strike(const ArmedRule&, const kafka::Request&, const Call&, Responder&,
                 base::Function<void()> go_on);

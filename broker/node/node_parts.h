@@ -141,10 +141,10 @@ class Node::Parts {
     std::unique_ptr<SchemaValidator> schema_validator;
     std::unique_ptr<io::Shards> request_thread;
     std::unique_ptr<FairWorker> request_worker;
+    std::unique_ptr<AimedFaults> aimed_faults;             // null without local.faults.file
     std::unique_ptr<schemas::Listener> registry_listener;  // null: none is configured
     std::unique_ptr<linking::Links> cluster_links;
     std::unique_ptr<Backups> backups;
-    std::unique_ptr<AimedFaults> aimed_faults;  // null without local.faults.file
     std::unique_ptr<Connections> connections;
     std::unique_ptr<KafkaClient> console_client;
     std::unique_ptr<LostLeaders> lost_leaders;

@@ -237,8 +237,9 @@ base::Status Node::Parts::listen() {
         listeners.push_back(std::move(listener));
     }
     if (registry && settings.registry_listener) {
-        ASSIGN_OR_RETURN(registry_listener, schemas::Listener::start(settings, *access, *registry,
-                                                                     locals.front()->audit));
+        ASSIGN_OR_RETURN(registry_listener,
+                         schemas::Listener::start(settings, *access, *registry,
+                                                  locals.front()->audit, aimed_faults.get()));
     }
     return base::ok();
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "broker/faults/aimed_faults.h"
 #include "common/io/descriptors.h"
 #include "common/io/host.h"
 #include "common/io/run_on.h"
@@ -43,9 +44,11 @@ Listener::Listener(const Settings& settings, const Access& access, Service& serv
 
 base::Result<std::unique_ptr<Listener>> Listener::start(const Settings& settings,
                                                         const Access& access, Service& service,
-                                                        std::shared_ptr<audit::Trail> trail) {
+                                                        std::shared_ptr<audit::Trail> trail,
+                                                        const AimedFaults* faults) {
     const auto at = settings.registry_listener.value_or(RegistryListenerSettings{});
     std::unique_ptr<Listener> out(new Listener(settings, access, service, std::move(trail)));
+    out->faults_ = faults;
     http::Server::Options options;
     // Leaves most descriptors to the Kafka port.
     options.most_connections =
@@ -94,6 +97,8 @@ void Listener::stop() {
 void Listener::on_request(const http::Request& request, http::Server::Reply reply) {
     if (!service_.is_serving())
         return reply(as_registry_error({503, "the broker is starting or stopping"}));
+    if (const auto status = faults_ ? faults_->fail_registry_request(request.peer) : std::nullopt)
+        return reply(as_registry_error({*status, "an aimed fault fails this request"}));
     if (is_cross_site_change(request))
         return reply(as_registry_error({403, "pages of other sites can't change the registry"}));
     if (replies_.size() >= max_requests_)

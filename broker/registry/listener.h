@@ -6,6 +6,10 @@
 #include "broker/registry/logins.h"
 #include "broker/registry/service.h"
 
+namespace broker {
+class AimedFaults;
+}
+
 namespace broker::schemas {
 
 /// Serves the REST API at schema.registry.listener, on a thread of its own. It must outlive the
@@ -13,9 +17,10 @@ namespace broker::schemas {
 class Listener {
   public:
     /// The settings must have that listener. kFailedPrecondition if it can't be bound. `trail` is
-    /// null if auditing is off.
+    /// null if auditing is off, and `faults` unless the cluster is for tests.
     static base::Result<std::unique_ptr<Listener>> start(const Settings&, const Access&, Service&,
-                                                         std::shared_ptr<audit::Trail> trail);
+                                                         std::shared_ptr<audit::Trail> trail,
+                                                         const AimedFaults* faults);
     ~Listener();
 
     /// Closes all connections. Not from a shard.
@@ -28,6 +33,7 @@ class Listener {
     void respond(uint64_t id, http::Response);
 
     Service& service_;
+    const AimedFaults* faults_ = nullptr;
     const std::unique_ptr<io::Shards> shards_;
     // On the shard:
     std::unique_ptr<Logins> logins_;

@@ -25,17 +25,17 @@ moldau_embed(lab_texts lab
     scenario/ready/controller-disk-hangs.lab scenario/ready/leader-cut-from-followers.lab
     scenario/ready/planned-moves.lab scenario/ready/process-frozen.lab scenario/ready/machine-frozen.lab
     scenario/ready/overloaded.lab scenario/ready/slow-dns.lab scenario/ready/bucket-down.lab
-    scenario/ready/all-disks-lost.lab scenario/program.lab)
+    scenario/ready/all-disks-lost.lab scenario/program.lab scenario/registry.lab)
 moldau_library(lab
     COLD
         cluster/cleanup.cc cluster/controllers.cc cluster/leaders.cc cluster/reassignment.cc cluster/risks.cc
         cluster/placement.cc cluster/watch.cc cluster/offsets.cc cluster/timeouts.cc
         commands/compare.cc commands/lab.cc commands/load.cc commands/run.cc commands/steady.cc
-        commands/outcome.cc commands/program.cc faults/local_rules.cc faults/program.cc
+        commands/outcome.cc commands/program.cc faults/aimed_rules.cc faults/program.cc
         faults/bulk.cc faults/damage.cc faults/external_cluster.cc faults/fault_table.cc faults/large_requests.cc
         faults/local_cluster.cc faults/local_damage.cc faults/local_outage.cc faults/manual_step.cc faults/packets.cc
         faults/platform.cc faults/shim_time.cc faults/silence.cc faults/target.cc faults/linked_clusters.cc
-        faults/local_mistakes.cc faults/subprocess.cc faults/local_bucket.cc faults/fault_log.cc
+        faults/local_mistakes.cc faults/local_bucket.cc faults/fault_log.cc
         live/live_view.cc live/picture.cc
         report/compare.cc report/html.cc report/json.cc report/junit.cc report/numbers.cc report/outages.cc
         report/page.cc report/scale.cc report/sections.cc report/summary.cc report/timeline.cc report/verdict.cc
@@ -46,7 +46,6 @@ moldau_library(lab
         run/client_steps.cc run/likely_mistakes.cc run/program_results.cc
         scenario/compound_faults.cc scenario/expectations.cc scenario/parse.cc scenario/random_scenario.cc
         scenario/drawing.cc scenario/mistakes.cc scenario/ready.cc scenario/vocabulary.cc scenario/words.cc
-        shims/power_loss.cc
     APART ${lab_texts}
     DEPS
         base identity io kafka metadata replication lab_load cli absl::time nlohmann_json::nlohmann_json)

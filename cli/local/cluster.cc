@@ -5,15 +5,18 @@
 #include <filesystem>
 #include <thread>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/quorum.h"
 #include "cli/local/bucket.h"
 #include "cli/local/faults.h"
+#include "cli/local/faulty_disk.h"
 #include "cli/local/port.h"
 #include "cli/local/properties.h"
 #include "cli/local/security.h"
+#include "cli/local/subprocess.h"
 #include "cli/local/variables.h"
 #include "cli/node/configuration.h"
 #include "cli/terminal/output.h"
@@ -22,9 +25,13 @@
 namespace cli::local {
 namespace {
 
-std::string name_of(const BrokerFolder& folder) { return "broker " + std::to_string(folder.id()); }
+std::string label_of(const BrokerFolder& folder) { return "broker " + std::to_string(folder.id()); }
 
 std::string address(uint16_t port) { return "127.0.0.1:" + std::to_string(port); }
+
+std::string listening_address(const LaunchSettings& settings, uint16_t port) {
+    return absl::StrCat(settings.listening_host(), ":", port);
+}
 
 /// A port that far above another one, or below.
 uint16_t port_beside(uint16_t port, uint16_t apart) {
@@ -80,19 +87,20 @@ std::string end_of_log(const Started& started) {
 
 base::Status ended(const Started& started) {
     const std::string what =
-        name_of(started.member.folder) + " ended before it served" + end_of_log(started);
+        label_of(started.member.folder) + " ended before it served" + end_of_log(started);
     const bool refused = exit_code_of_child(started.process) == static_cast<int>(Exit::usage);
     return refused ? base::invalid(what) : base::internal(what);
 }
 
 base::Status not_serving(const Started& started) {
     const std::string faults = faults_affecting(started.member.folder);
-    return absl::DeadlineExceededError(name_of(started.member.folder) + " does not serve yet" +
+    return absl::DeadlineExceededError(label_of(started.member.folder) + " does not serve yet" +
                                        (faults.empty() ? "" : ": " + faults) + end_of_log(started));
 }
 
 base::Status already_running(const BrokerFolder& folder, const Process& process) {
-    std::string text = name_of(folder) + " runs already, as process " + std::to_string(process.pid);
+    std::string text =
+        label_of(folder) + " runs already, as process " + std::to_string(process.pid);
     if (look(process).value_or(Look{}).paused)
         text += "\nIt is paused: moldau " +
                 local_command("resume " + std::to_string(folder.id()), folder.cluster_path());
@@ -100,9 +108,9 @@ base::Status already_running(const BrokerFolder& folder, const Process& process)
 }
 
 std::vector<std::string> addresses(const Member& member, const std::string& voters, bool secured) {
-    const std::string kafka =
-        (secured ? "SASL_SSL://" : "PLAINTEXT://") + address(member.settings.port);
-    std::string all = kafka;
+    const LaunchSettings& settings = member.settings;
+    const std::string protocol = secured ? "SASL_SSL://" : "PLAINTEXT://";
+    std::string all = protocol + listening_address(settings, settings.port);
     if (member.settings.controller_port != 0)
         all += ",CONTROLLER://" + address(member.settings.controller_port);
     std::vector<std::string> out{"listeners=" + all,
@@ -110,12 +118,27 @@ std::vector<std::string> addresses(const Member& member, const std::string& vote
     // The user may have put a proxy in front of this broker.
     const std::string properties = base::read_file(member.folder.properties_path()).value_or("");
     if (property_value(properties, "advertised.listeners").empty())
-        out.push_back("advertised.listeners=" + kafka);
+        out.push_back("advertised.listeners=" + protocol +
+                      (settings.host.empty() ? address(settings.port) : settings.client_address()));
     if (const std::string registry = registry_address(member); !registry.empty())
         out.push_back("schema.registry.listener=" + registry);
     if (!voters.empty()) out.push_back("controller.quorum.voters=" + voters);
     out.push_back("local.faults.file=" + Faults(member.folder.cluster_path()).path());
     return out;
+}
+
+base::Status preload_shims(const Member& member, std::vector<std::string>& environment) {
+    std::vector<std::string> kinds = member.shims, paths;
+    if (member.settings.disk_faults) {
+        kinds.insert(kinds.begin(), "disk");
+        ASSIGN_OR_RETURN(const auto variables, FaultyDisk(member.folder).prepare());
+        environment.insert(environment.end(), variables.begin(), variables.end());
+    }
+    for (const std::string& kind : kinds) {
+        ASSIGN_OR_RETURN(paths.emplace_back(), find_shim(kind));
+    }
+    if (!paths.empty()) environment.push_back("LD_PRELOAD=" + absl::StrJoin(paths, ":"));
+    return base::ok();
 }
 
 }  // namespace
@@ -135,13 +158,15 @@ base::Result<Member> next_member(const std::vector<Member>& all) {
             "this cluster was started without controller listeners, so no broker can join it\nStop "
             "it and start it again first.");
     if (last.settings.port == UINT16_MAX)
-        return base::precondition("there is no port above that of " + name_of(last.folder));
+        return base::precondition("there is no port above that of " + label_of(last.folder));
     const auto port = static_cast<uint16_t>(last.settings.port + 1);
     LaunchSettings settings{.port = port,
                             .controller_port = controller_port(port),
                             .set = all.front().settings.set,
                             .controller = false,
-                            .registry_port = last.settings.registry_port};
+                            .registry_port = last.settings.registry_port,
+                            .host = all.front().settings.host,
+                            .disk_faults = all.front().settings.disk_faults};
     if (const uint16_t before = settings.registry_port.value_or(0); before != 0)
         settings.registry_port = registry_port_from(before + 1);
     return Member{BrokerFolder(last.folder.cluster_path(), last.folder.id() + 1),
@@ -207,15 +232,19 @@ std::string registry_address(const Member& member) {
     const std::string scheme =
         Security(member.folder.cluster_path()).is_enabled() ? "https://" : "";
     return overridden(member.settings, "schema.registry.listener",
-                      port == 0 ? "" : scheme + address(port));
+                      port == 0 ? "" : scheme + listening_address(member.settings, port));
 }
 
-std::string local_url(std::string address) {
+std::string local_url(std::string address, const std::string& host) {
     if (address.empty()) return address;
     if (address.find("://") == std::string::npos) address.insert(0, "http://");
-    return absl::StrReplaceAll(address, {{"//:", "//localhost:"},
-                                         {"//0.0.0.0:", "//localhost:"},
-                                         {"//127.0.0.1:", "//localhost:"}});
+    const std::string any = "//" + host + ":";
+    return absl::StrReplaceAll(
+        address, {{"//:", any}, {"//0.0.0.0:", any}, {"//127.0.0.1:", "//localhost:"}});
+}
+
+std::string registry_url(const Member& member) {
+    return local_url(registry_address(member), member.settings.client_host());
 }
 
 base::Status check_not_relocated(const std::vector<BrokerFolder>& folders) {
@@ -251,9 +280,7 @@ base::Result<Started> start_broker(const Member& member, const std::string& vote
     const BrokerFolder& folder = member.folder;
     RETURN_IF_ERROR(folder.prepare(member.settings.controller));
     const uint64_t log_from = folder.log_bytes();
-    std::error_code error;
-    const std::string self = std::filesystem::read_symlink("/proc/self/exe", error);
-    if (error) return base::internal("can't find this program's own file: " + error.message());
+    ASSIGN_OR_RETURN(const std::string self, own_program());
     Launch how;
     how.arguments = {self, "serve", "--config", folder.properties_path()};
     const auto set = [&](const std::string& one) {
@@ -264,7 +291,7 @@ base::Result<Started> start_broker(const Member& member, const std::string& vote
     for (const std::string& one : addresses(member, voters, security.is_enabled())) set(one);
     for (const std::string& one : bucket_options(folder.cluster_path())) set(one);
     if (security.is_enabled()) {
-        ASSIGN_OR_RETURN(const auto options, security.broker_options(folder));
+        ASSIGN_OR_RETURN(const auto options, security.broker_options(folder, member.settings.host));
         for (const std::string& one : options) set(one);
     }
     ASSIGN_OR_RETURN(how.environment, security.broker_environment());
@@ -275,6 +302,7 @@ base::Result<Started> start_broker(const Member& member, const std::string& vote
     how.unset = ignored_variables(folder, environment_variables());
     how.environment.insert(how.environment.end(), member.environment.begin(),
                            member.environment.end());
+    RETURN_IF_ERROR(preload_shims(member, how.environment));
     ASSIGN_OR_RETURN(const Process process, launch(how));
     RETURN_IF_ERROR(folder.remember(member.settings, process));
     return Started{member, process, log_from};
@@ -291,9 +319,11 @@ std::string faults_affecting(const BrokerFolder& folder) {
     std::vector<std::string> out;
     if (!cut_from.empty())
         out.push_back("it is cut off from broker " + joined(cut_from) + remedy("heal"));
+    if (const std::string disk = name_of(FaultyDisk(folder).fault()); !disk.empty())
+        out.push_back("its disk is " + disk + remedy("heal"));
     for (const BrokerFolder& other : find_brokers(path).value_or(std::vector<BrokerFolder>()))
         if (const auto process = other.process(); process && look(*process).value_or(Look{}).paused)
-            out.push_back(name_of(other) + " is paused" +
+            out.push_back(label_of(other) + " is paused" +
                           remedy("resume " + std::to_string(other.id())));
     return absl::StrJoin(out, "; ");
 }
@@ -339,6 +369,18 @@ std::optional<int32_t> active_controller(const std::vector<Member>& all) {
         out = quorum->leader_id;
     }
     return out;
+}
+
+base::Status kill_brokers(const std::vector<BrokerFolder>& folders, Deadline deadline) {
+    std::vector<Process> ending;
+    for (const BrokerFolder& folder : folders)
+        if (const auto process = folder.process()) ending.push_back(*process);
+    // One may have just exited.
+    for (const Process& one : ending) send_signal_to_group(one, SIGKILL).IgnoreError();
+    for (const Process& one : ending)
+        if (!wait_until_gone(one, deadline))
+            return base::internal("process " + std::to_string(one.pid) + " can't be killed");
+    return base::ok();
 }
 
 std::vector<int32_t> stop_brokers(const std::vector<BrokerFolder>& folders, Deadline deadline) {

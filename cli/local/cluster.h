@@ -17,6 +17,7 @@ struct Member {
     BrokerFolder folder;
     LaunchSettings settings;
     std::vector<std::string> environment{};  // NAME=VALUE, for this start alone
+    std::vector<std::string> shims{};        // to preload, as find_shim() names them
 };
 
 /// All that were ever started, by id, as they were started last.
@@ -45,8 +46,10 @@ std::string http_address(const LaunchSettings&);
 uint16_t free_registry_port(const LaunchSettings&);
 /// Its schema.registry.listener. Empty: none.
 std::string registry_address(const Member&);
-/// The URL at which a client on this machine reaches such an address; empty if that is.
-std::string local_url(std::string address);
+/// The URL at which a client reaches such an address of `host`; empty if the address is.
+std::string local_url(std::string address, const std::string& host = "localhost");
+/// The URL of its schema registry; empty if it has none.
+std::string registry_url(const Member&);
 
 /// Single brokers can't start in a cluster that was moved or copied since its last start: they
 /// would join the original.
@@ -79,6 +82,8 @@ base::Status wait_until_ready(const std::vector<Started>& started,
 /// The node that decides on metadata now, as far as those that run can tell within a second.
 std::optional<int32_t> active_controller(const std::vector<Member>& all);
 
+/// Kills the brokers with their watchdogs, as simultaneously as possible, and waits for their end.
+base::Status kill_brokers(const std::vector<BrokerFolder>& folders, Deadline deadline);
 /// Ends the brokers: SIGTERM to all, then SIGKILL to those that are still there at the deadline.
 /// The ids of the latter.
 std::vector<int32_t> stop_brokers(const std::vector<BrokerFolder>& folders, Deadline deadline);

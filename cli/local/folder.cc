@@ -116,16 +116,17 @@ base::Result<LaunchSettings> BrokerFolder::settings() const {
     if (role != json.end() && role->is_boolean()) out.controller = *role;
     const auto registry = json.find("registry_port");  // likewise
     if (registry != json.end() && is_port(*registry)) out.registry_port = registry->get<uint16_t>();
+    if (json.contains("host") && json["host"].is_string()) out.host = json["host"];
+    out.disk_faults = json.contains("disk_faults") && json["disk_faults"] == true;
     for (const auto& one : json["set"])
         if (one.is_string()) out.set.push_back(one);
     return out;
 }
 
 base::Status BrokerFolder::remember(const LaunchSettings& settings, const Process& process) const {
-    nlohmann::json json{{"port", settings.port},
-                        {"controller_port", settings.controller_port},
-                        {"set", settings.set},
-                        {"controller", settings.controller}};
+    nlohmann::json json{{"port", settings.port}, {"controller_port", settings.controller_port},
+                        {"set", settings.set},   {"controller", settings.controller},
+                        {"host", settings.host}, {"disk_faults", settings.disk_faults}};
     if (settings.registry_port) json["registry_port"] = *settings.registry_port;
     RETURN_IF_ERROR(write_file(path_ + "/launch.json", json.dump() + "\n", secret_mode));
     return write_file(path_ + "/broker.pid", process.text());

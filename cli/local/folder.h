@@ -15,12 +15,20 @@ inline constexpr const char* kDefaultDirectory = "./.moldau";
 
 /// How a broker was started last, so that it can be started again alike.
 struct LaunchSettings {
-    uint16_t port = 0;             // of the Kafka protocol, on 127.0.0.1
-    uint16_t controller_port = 0;  // of the gRPC listener there; 0: none
+    uint16_t port = 0;             // of the Kafka protocol
+    uint16_t controller_port = 0;  // of the gRPC listener, on 127.0.0.1; 0: none
     std::vector<std::string> set;  // key=value, over server.properties
     bool controller = true;        // false: process.roles=broker, and not among the voters
     /// Of the schema registry; 0: none. Unset if none was chosen yet, which starts it without one.
     std::optional<uint16_t> registry_port = std::nullopt;
+    /// Advertised to clients, who may then connect on any interface. Empty: only on 127.0.0.1.
+    std::string host = {};
+    bool disk_faults = false;  // see FaultyDisk
+
+    /// Where clients connect.
+    std::string client_host() const { return host.empty() ? "localhost" : host; }
+    std::string client_address() const { return client_host() + ":" + std::to_string(port); }
+    const char* listening_host() const { return host.empty() ? "127.0.0.1" : "0.0.0.0"; }
 };
 
 /// What `moldau local` keeps of one broker: DIR/broker-ID with

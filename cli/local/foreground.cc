@@ -8,6 +8,7 @@
 
 #include "cli/client/profile.h"
 #include "cli/local/faults.h"
+#include "cli/local/faulty_disk.h"
 #include "cli/local/security.h"
 #include "cli/local/variables.h"
 #include "cli/terminal/output.h"
@@ -44,7 +45,7 @@ Foreground::Foreground(std::string cluster_path, std::vector<Member> all, bool d
     for (const Member& member : all_) folders_.push_back(member.folder);
 }
 
-base::Status Foreground::start(Deadline deadline) {
+base::Status Foreground::start(Deadline deadline, std::optional<uint16_t> api_port) {
     ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(path_));
     for (const BrokerFolder& folder : folders_)
         if (const auto process = folder.process())
@@ -57,7 +58,10 @@ base::Status Foreground::start(Deadline deadline) {
     RETURN_IF_ERROR(can_start(all_));
     note_ignored_variables(folders_.front());
     RETURN_IF_ERROR(Faults(path_).heal_all());
-    const base::Status started = start_each(deadline);
+    for (const BrokerFolder& folder : folders_) FaultyDisk(folder).reset();
+    base::Status started = start_each(deadline);
+    // Only now, so that a test can take the open port as a sign that the brokers serve.
+    if (started.ok()) started = start_api(api_port);
     if (!started.ok()) {
         stop();
         return started;
@@ -81,17 +85,23 @@ base::Status Foreground::start_each(Deadline deadline) {
     return wait_until_ready(started, ids, deadline, interrupted);
 }
 
+base::Status Foreground::start_api(std::optional<uint16_t> port) {
+    if (!port) return base::ok();
+    ASSIGN_OR_RETURN(api_, Api::start(path_, all_.front().settings.listening_host(), *port));
+    return base::ok();
+}
+
 void Foreground::tell_ready() const {
-    const auto addresses = [this](uint16_t LaunchSettings::*port) {
+    const auto addresses = [this](const std::string& host, uint16_t LaunchSettings::*port) {
         std::string out;
         for (const Member& one : all_)
             if (one.settings.*port != 0)
-                out +=
-                    (out.empty() ? "" : ",") + ("localhost:" + std::to_string(one.settings.*port));
+                out += (out.empty() ? "" : ",") + (host + ":" + std::to_string(one.settings.*port));
         return out;
     };
-    const std::string bootstrap = addresses(&LaunchSettings::port);
-    const std::string grpc = addresses(&LaunchSettings::controller_port);
+    const std::string host = all_.front().settings.client_host();
+    const std::string bootstrap = addresses(host, &LaunchSettings::port);
+    const std::string grpc = addresses("localhost", &LaunchSettings::controller_port);
     const std::string self = own_name();
     const Security security(path_);
     const std::string config = security.is_enabled()
@@ -105,9 +115,10 @@ void Foreground::tell_ready() const {
                         url.c_str());
     std::string registry;
     for (const Member& one : all_)
-        if (const std::string url = local_url(registry_address(one)); !url.empty())
+        if (const std::string url = registry_url(one); !url.empty())
             registry += (registry.empty() ? "" : ",") + url;
     if (!registry.empty()) std::printf("  registry   %s\n", registry.c_str());
+    if (api_) std::printf("  api        %s\n", api_url(path_, host).c_str());
     std::printf("  data       %s\n  try        %s produce test -b %s%s\n", path_.c_str(),
                 self.c_str(), bootstrap.c_str(), config.c_str());
     if (detach_) std::printf("  stop       %s\n", own_command("stop", path_).c_str());
@@ -148,6 +159,8 @@ void Foreground::refresh_folders() {
 }
 
 void Foreground::tell_changes() {
+    const auto children = api_ ? api_->try_lock_children() : std::unique_lock<std::shared_mutex>();
+    if (api_ && !children) return;
     std::map<pid_t, int> ended;
     for (const auto& [pid, status] : reap_children()) ended[pid] = status;
     std::map<int32_t, std::optional<Process>> before = std::exchange(seen_, {});
@@ -177,7 +190,8 @@ void Foreground::tell_changes() {
     std::fflush(events_);
 }
 
-void Foreground::stop() const {
+void Foreground::stop() {
+    api_.reset();
     const auto killed = stop_brokers(folders_, std::chrono::steady_clock::now() + stop_patience);
     if (!killed.empty())
         std::fprintf(events_, "broker %s did not end in time and was killed\n",

@@ -1,10 +1,12 @@
 #pragma once
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include <cstdio>
+#include "cli/local/api.h"
 #include "cli/local/cluster.h"
 #include "cli/terminal/signals.h"
 
@@ -16,8 +18,8 @@ class Foreground {
     Foreground(std::string cluster_path, std::vector<Member> all, bool detach, Format);
 
     /// Returns once every broker serves and tells clients of all of them.
-    /// After a failure none of them is left.
-    base::Status start(Deadline deadline);
+    /// After a failure none of them is left. With `api_port`, it also serves the Api.
+    base::Status start(Deadline deadline, std::optional<uint16_t> api_port);
     void tell_ready() const;
     /// Tells of brokers that end or come back; returns when all were stopped, by a signal to this
     /// process or by `moldau local stop`.
@@ -25,7 +27,8 @@ class Foreground {
 
   private:
     base::Status start_each(Deadline deadline);
-    void stop() const;
+    base::Status start_api(std::optional<uint16_t> port);
+    void stop();
     void refresh_folders();
     void tell_changes();
 
@@ -36,6 +39,7 @@ class Foreground {
     bool detach_;
     std::FILE* events_;  // standard error if standard output is for JSON
     std::map<int32_t, std::optional<Process>> seen_;  // by broker
+    std::unique_ptr<Api> api_;
 };
 
 }  // namespace cli::local

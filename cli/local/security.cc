@@ -98,11 +98,18 @@ base::Status Security::enable() const {
     return authority.ensure_certified({first_user, {}}, admin_path(), io::wall_clock()).status();
 }
 
-base::Result<std::vector<std::string>> Security::broker_options(const BrokerFolder& folder) const {
+base::Result<std::vector<std::string>> Security::broker_options(const BrokerFolder& folder,
+                                                                const std::string& host) const {
     ASSIGN_OR_RETURN(const Authority authority, Authority::open(path_, io::wall_clock()));
-    const identity::Holder holder{node_name, {"localhost", "127.0.0.1", "::1"}};
+    std::vector<std::string> hosts{"localhost", "127.0.0.1", "::1"};
+    if (!host.empty()) {
+        hosts.push_back(host);
+        std::error_code none_yet;  // the last certificate may be for another host
+        std::filesystem::remove(folder.certificate_path(), none_yet);
+    }
     RETURN_IF_ERROR(
-        authority.ensure_certified(holder, folder.certificate_path(), io::wall_clock()).status());
+        authority.ensure_certified({node_name, hosts}, folder.certificate_path(), io::wall_clock())
+            .status());
     return std::vector<std::string>{
         "listener.security.protocol.map=CONTROLLER:SSL,SASL_SSL:SASL_SSL",
         "ssl.keystore.location=" + folder.certificate_path(),

@@ -27,7 +27,8 @@ class Security {
     base::Status enable() const;
 
     /// Options that override the broker's server.properties. Creates or renews its certificate.
-    base::Result<std::vector<std::string>> broker_options(const BrokerFolder&) const;
+    base::Result<std::vector<std::string>> broker_options(const BrokerFolder&,
+                                                          const std::string& host = {}) const;
     /// NAME=VALUE pairs that point the broker to its secrets. Options are visible to other users.
     /// Creates link.key if it is missing.
     base::Result<std::vector<std::string>> broker_environment() const;

@@ -99,7 +99,8 @@ class RuleParser {
         RETURN_IF_ERROR(parse_moment());
         RETURN_IF_ERROR(parse_apis());
         while (next_ < words_.size()) RETURN_IF_ERROR(parse_condition(take()));
-        if (rule_.action == Action::fail) RETURN_IF_ERROR(resolve_error());
+        if (rule_.registry_status) RETURN_IF_ERROR(resolve_registry_status());
+        else if (rule_.action == Action::fail) RETURN_IF_ERROR(resolve_error());
         return std::move(rule_);
     }
 
@@ -145,7 +146,8 @@ class RuleParser {
 
     base::Status parse_apis() {
         const std::string list = take();
-        if (list == "any") return base::ok();
+        if (absl::EqualsIgnoreCase(list, "SchemaRegistry")) rule_.registry_status.emplace();
+        if (list == "any" || rule_.registry_status) return base::ok();
         const std::vector<std::string> names = absl::StrSplit(list, ',');
         for (const std::string& word : names) {
             const auto* const api = std::ranges::find_if(apis, [&](const Api& one) {
@@ -208,6 +210,17 @@ class RuleParser {
         return base::ok();
     }
 
+    base::Status resolve_registry_status() {
+        if (rule_.action != Action::fail || rule_.moment != Moment::before ||
+            (error_name_ != "500" && error_name_ != "503") || rule_.client || rule_.needs_facts())
+            return base::invalid(
+                "the schema registry can only `fail 500 before` or `fail 503 before`, with "
+                "broker=, "
+                "nth= and times=");
+        rule_.registry_status = std::stoi(error_name_);
+        return base::ok();
+    }
+
     base::Status resolve_error() {
         if (rule_.apis.empty()) return base::invalid("`fail` needs an API, such as `Produce`");
         for (const ApiKey api : rule_.apis) {
@@ -241,7 +254,9 @@ class RuleParser {
 
 }  // namespace
 
-bool FaultRule::aims_at(ApiKey api) const { return apis.empty() || base::contains(apis, api); }
+bool FaultRule::aims_at(ApiKey api) const {
+    return !registry_status && (apis.empty() || base::contains(apis, api));
+}
 
 bool FaultRule::matches(ApiKey api, int32_t broker_id, std::string_view client_id) const {
     return aims_at(api) && broker.value_or(broker_id) == broker_id &&

@@ -32,6 +32,8 @@ struct FaultRule {
     int64_t delay_ms = 0;
     ErrorCode error = ErrorCode::none;
     std::vector<ApiKey> apis{};  // empty: any
+    /// If set, it aims only at the schema registry, which responds with this HTTP status.
+    std::optional<int> registry_status{};
     std::optional<int32_t> broker{};
     std::optional<std::string> client{}, topic{}, group{}, transactional_id{};
     uint64_t nth = 1;                   // the first match that it hits

@@ -21,6 +21,17 @@ TEST(FaultRuleTest, HitsOnlyTheFirstMatchByDefault) {
     EXPECT_FALSE(rule->hits(2));
 }
 
+TEST(FaultRuleTest, FailsTheSchemaRegistryAndNoKafkaRequest) {
+    const auto rule = parse_fault_rule("fail 503 before SchemaRegistry times=all");
+    ASSERT_TRUE(rule.ok()) << rule.status();
+    EXPECT_EQ(rule->registry_status, 503);
+    EXPECT_FALSE(rule->matches(ApiKey::produce, 0, "billing"));
+    for (const char* text :
+         {"fail 404 before SchemaRegistry", "fail 500 after SchemaRegistry",
+          "hold before SchemaRegistry", "fail 500 before SchemaRegistry topic=t"})
+        EXPECT_THAT(rejection_of(text), HasSubstr("the schema registry can only"));
+}
+
 TEST(FaultRuleTest, CountsFromTheNthMatch) {
     const auto twice = parse_fault_rule("delay 1.5s before any nth=3 times=2");
     EXPECT_EQ(twice->delay_ms, 1500);

@@ -1,9 +1,12 @@
 """Turns each order into exactly one invoice. After an error it exits, and its supervisor starts it again.
 
     moldau lab test --input orders --output invoices -- python3 billing.py
+
+Its arguments configure the producer. With `socket.timeout.ms=2000`, a late commit tears a transaction.
 """
 
 import os
+import sys
 import time
 
 from confluent_kafka import Consumer, Message, Producer, TopicPartition
@@ -13,7 +16,8 @@ BATCH_SECONDS = 0.1
 brokers = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
 consumer = Consumer({**brokers, "group.id": "billing", "enable.auto.commit": False, "auto.offset.reset": "earliest"})
 # Each instance needs its own id, and keeps it over restarts. In Kubernetes that is the name of a StatefulSet's pod.
-producer = Producer({**brokers, "transactional.id": "billing-" + os.environ.get("LAB_INSTANCE", "0")})
+producer = Producer({**brokers, "transactional.id": "billing-" + os.environ.get("LAB_INSTANCE", "0"),
+                     **dict(argument.split("=", 1) for argument in sys.argv[1:])})
 orders: list[Message] = []
 membership = b""
 

@@ -51,11 +51,12 @@ class Cluster:
     """Starts brokers 0 to `brokers` - 1 on free ports of localhost, and returns once all of them serve.
 
     `options` are broker options, such as {"num.partitions": 6}. With `secure`, clients need the settings in the file
-    `command_config`. Each fault is in effect when its method returns; the cluster's reaction, such as a leader
-    election, follows later.
+    `command_config`. Power losses and slow, full or failed disks need `disk_faults`. Each fault is in effect when its
+    method returns; the cluster's reaction, such as a leader election, follows later.
     """
 
-    def __init__(self, brokers: int = 3, options: Mapping[str, object] | None = None, secure: bool = False) -> None:
+    def __init__(self, brokers: int = 3, options: Mapping[str, object] | None = None, secure: bool = False,
+                 disk_faults: bool = False) -> None:
         self._program = _find_program()
         # Variables meant for the application under test would configure the brokers, or select another cluster.
         self._environment = {name: value for name, value in os.environ.items()
@@ -71,7 +72,7 @@ class Cluster:
         os.register_at_fork(after_in_child=self._lifeline.close)
         try:
             nodes = self._local("start", "--detach", "--port=0", f"--brokers={brokers}", _TIMEOUT,
-                                *(["--secure"] if secure else []),
+                                *(["--secure"] if secure else []), *(["--disk-faults"] if disk_faults else []),
                                 *_settings("--set", {**_DEFAULT_OPTIONS, **(options or {})}))
         except BaseException:
             self.close()
@@ -97,10 +98,14 @@ class Cluster:
         self._local("kill", broker)
 
     def start(self, broker: int) -> None:
-        """Starts a killed broker with its data and ports, and returns once it serves.
+        """Starts a killed or stopped broker with its data and ports, and returns once it serves.
 
         It times out if cuts or pauses keep the broker from a majority of the controllers."""
         self._local("start", broker, _TIMEOUT)
+
+    def stop(self, broker: int) -> None:
+        """Stops the broker cleanly."""
+        self._local("stop", broker, _TIMEOUT)
 
     def restart(self, broker: int) -> None:
         """Stops the broker cleanly, starts it again, and returns once it serves."""
@@ -136,8 +141,28 @@ class Cluster:
         self._local("cut", broker, other)
 
     def heal(self, *brokers: int) -> None:
-        """Undoes the cut between two brokers; without arguments, all cuts and aimed faults."""
+        """Undoes the cut between two brokers; without arguments, all cuts, aimed faults and disk faults."""
         self._local("heal", *brokers)
+
+    def slow_disk(self, broker: int, seconds: float = 1) -> None:
+        """Delays each sync of the broker, until heal()."""
+        self._local("disk slow", broker, f"--by={round(seconds * 1000)}ms")
+
+    def fill_disk(self, broker: int) -> None:
+        """Leaves the broker no free space, until heal()."""
+        self._local("disk fill", broker)
+
+    def fail_disk(self, broker: int) -> None:
+        """Fails each sync of the broker, until heal(), which also restarts it."""
+        self._local("disk fail", broker)
+
+    def lose_disk(self, broker: int) -> None:
+        """Kills the broker, and deletes its data."""
+        self._local("disk lose", broker)
+
+    def lose_power(self, *brokers: int) -> None:
+        """Kills the brokers at once, and discards a random part of what they had not synced."""
+        self._local("lose-power", *brokers)
 
     def create_topic(self, topic: str, partitions: int = 1, configs: Mapping[str, object] | None = None,
                      replication_factor: int | None = None) -> None:
@@ -164,7 +189,7 @@ class Cluster:
         return self._run("local", "logs", "--dir", self.directory, "--tail", lines)
 
     def _local(self, verb: str, *arguments: object) -> Any:
-        return json.loads(self._run("local", verb, "--dir", self.directory, "-o", "json", *arguments))
+        return json.loads(self._run("local", *verb.split(), "--dir", self.directory, "-o", "json", *arguments))
 
     def _topic(self, verb: str, *arguments: object) -> Any:
         return json.loads(self._run("topic", verb, *self._connection(), "-o", "json", *arguments))

@@ -11,8 +11,8 @@ from moldau_broker.cluster import Cluster, ClusterError
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers",
-                            "moldau(brokers=3, options=None, secure=False): configures the fixture moldau_cluster")
+    config.addinivalue_line("markers", "moldau(brokers=3, options=None, secure=False, disk_faults=False): "
+                                       "configures the fixture moldau_cluster")
 
 
 def _cluster_for_test(request: pytest.FixtureRequest) -> Iterator[Cluster]:

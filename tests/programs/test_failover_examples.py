@@ -6,7 +6,7 @@ import pytest
 
 from tests.harness.command import OK
 from tests.programs import java
-from tests.support.lab_program import BROKEN, EXAMPLES, faults_with, lab_test
+from tests.support.lab_program import BROKEN, EXAMPLES, REGISTRY_FAULT, WITH_SCHEMA, faults_with, lab_test, usual_faults
 from tests.support.registries import Skip
 
 
@@ -34,3 +34,11 @@ def test_flush_does_not_report_a_failed_send(tmp_path, command):
     assert result.code == BROKEN, result
     refusal = "aim fail TOPIC_AUTHORIZATION_FAILED before Produce topic=invoices times=3"
     assert "ignores delivery errors" in faults_with(report, "missing")[refusal]
+
+
+@pytest.mark.parametrize("mistakes", [[], ["--skip-bad-orders"]], ids=["sound", "faulty"])
+def test_a_failing_registry_makes_no_order_bad(tmp_path, command, mistakes):
+    result, report = lab_test(tmp_path, [*command, "SchemaBilling", *mistakes], *WITH_SCHEMA,
+                              scenario=usual_faults("The schema registry").replace("10s", "2s"))
+    assert result.code == (BROKEN if mistakes else OK), result
+    assert (REGISTRY_FAULT in faults_with(report, "missing")) == bool(mistakes)

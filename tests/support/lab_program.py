@@ -11,6 +11,16 @@ from tests.harness.paths import ROOT
 EXAMPLES = ROOT / "examples/failover"
 BROKEN = 1
 RUN_SECONDS = 600
+WITH_SCHEMA = ("--schema", EXAMPLES / "order.avsc", "--expect", "at-least-once")
+REGISTRY_FAULT = "aim fail 503 before SchemaRegistry times=all"
+
+
+def usual_faults(beginning: str) -> str:
+    """A scenario with only the paragraph of the built-in ones whose comment has this beginning."""
+    paragraphs = [paragraph for name in ("program", "registry")
+                  for paragraph in (ROOT / f"cli/lab/scenario/{name}.lab").read_text(encoding="utf-8").split("\n\n")]
+    chosen, = (paragraph for paragraph in paragraphs if paragraph.startswith("# " + beginning))
+    return f"rate 100\nwait until processed\n{chosen}\n"
 
 
 def lab_test(folder: pathlib.Path, program: Sequence[object], *options: object,

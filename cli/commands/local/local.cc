@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "absl/strings/ascii.h"
 #include "cli/local/bucket.h"
 #include "cli/local/faults.h"
 #include "cli/local/foreground.h"
@@ -41,45 +42,15 @@ std::string killed_text(const std::vector<int32_t>& killed) {
                : " (had to kill broker " + joined(killed) + ", which did not end in time)";
 }
 
-/// Starts one broker of a cluster, with every other as it was started last.
-struct BringUp {
-    Directory directory;
-    Common common;
-    std::string told = "serves";
-
-    base::Status run(const Member& member) const {
-        ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
-        std::vector<Member> all{member};
-        size_t controllers = member.settings.controller ? 1 : 0;
-        size_t running = controllers;
-        for (Member& other : local::members(folders)) {
-            if (other.folder.id() == member.folder.id()) continue;
-            if (other.settings.controller) ++controllers;
-            if (other.settings.controller && other.folder.process()) ++running;
-            all.push_back(std::move(other));
-        }
-        std::ranges::sort(all, {}, [](const Member& m) { return m.folder.id(); });
-        RETURN_IF_ERROR(local::can_start({member}));
-        local::note_ignored_variables(member.folder);
-        ASSIGN_OR_RETURN(const local::Started started,
-                         local::start_broker(member, local::voters(all), false));
-        const size_t majority = controllers / 2 + 1;
-        if (running < majority)
-            return print_local_result(
-                directory, common.format,
-                fmt::format("broker {} started (process {}); it serves once {} of the {} run",
-                            member.folder.id(), started.process.pid, majority, controllers));
-        if (const std::string faults = local::faults_affecting(member.folder); !faults.empty())
-            print_note(fmt::format("broker {} may fail to join: {}", member.folder.id(), faults));
-        base::Function<bool()> never = [] { return false; };
-        RETURN_IF_ERROR(
-            local::wait_until_ready({started}, {member.folder.id()}, common.deadline(), never));
-        return print_local_result(
-            directory, common.format,
-            fmt::format("broker {} {} on localhost:{} (process {})", member.folder.id(), told,
-                        member.settings.port, started.process.pid));
-    }
-};
+/// Whether a broker can advertise it: a name or an IPv4 address, without a port.
+std::string host_mistake(const std::string& host) {
+    const auto is_allowed = [](unsigned char c) {
+        return absl::ascii_isalnum(c) || c == '.' || c == '-' || c == '_';
+    };
+    if (host.empty() || !std::ranges::all_of(host, is_allowed))
+        return "give a host name or an IPv4 address, without a port";
+    return host == "0.0.0.0" ? "give the address at which clients reach this machine" : "";
+}
 
 struct Start {
     Directory directory;
@@ -87,8 +58,11 @@ struct Start {
     std::optional<int32_t> brokers;
     std::optional<uint16_t> port;
     std::optional<uint16_t> registry_port;
+    std::optional<uint16_t> api_port;
     std::optional<int32_t> only;
+    std::string host;
     bool detach = false;
+    bool disk_faults = false;
     bool secure = false;
     bool bucket = false;
     std::vector<std::string> set;
@@ -108,6 +82,9 @@ struct Start {
             return base::invalid("--port " + std::to_string(first) + " is too high");
         if (first != 0) local::set_kafka_port(out, static_cast<uint16_t>(first + folder.id()));
         if (!only || !set.empty()) out.set = set;
+        if (only) return out;
+        out.host = host;
+        out.disk_faults = disk_faults;
         return out;
     }
 
@@ -134,18 +111,25 @@ struct Start {
     }
 
     base::Status start_one() const {
-        if (brokers || secure || bucket || port == 0)
-            return base::invalid(std::string(brokers  ? "--brokers"
-                                             : secure ? "--secure"
-                                             : bucket ? "--bucket"
-                                                      : "--port 0") +
-                                 " is of the whole cluster\nLeave it or ID out.");
+        const std::vector<std::pair<std::string, bool>> cluster_options{
+            {"--brokers", brokers.has_value()},
+            {"--secure", secure},
+            {"--bucket", bucket},
+            {"--port 0", port == 0},
+            {"--host", !host.empty()},
+            {"--disk-faults", disk_faults},
+            {"--api-port", api_port.has_value()}};
+        for (const auto& [name, is_given] : cluster_options)
+            if (is_given)
+                return base::invalid(name + " is of the whole cluster\nLeave it or ID out.");
         ASSIGN_OR_RETURN(const BrokerFolder folder, directory.broker(*only));
         ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(directory.absolute()));
         RETURN_IF_ERROR(local::check_not_relocated({folder}));
         ASSIGN_OR_RETURN(LaunchSettings settings, settings_of(folder));
         ASSIGN_OR_RETURN(settings.registry_port, registry_port_of(folder, settings));
-        return BringUp{directory, common}.run({folder, settings});
+        ASSIGN_OR_RETURN(const std::string text,
+                         start_local_broker(directory, common, {folder, settings}));
+        return print_local_result(directory, common.format, text);
     }
 
     /// The brokers that the directory is for: those that it has, or as many as asked.
@@ -179,6 +163,9 @@ struct Start {
     }
 
     base::Status start_all() const {
+        if (api_port && detach)
+            return base::invalid(
+                "this command serves the API itself, so it can't return\nLeave --detach out.");
         const std::string path = directory.absolute();
         ASSIGN_OR_RETURN(const auto folders, folders_in(path));
         std::vector<Member> all;
@@ -202,8 +189,10 @@ struct Start {
         RETURN_IF_ERROR(turn_security_on(path));
         if (bucket) RETURN_IF_ERROR(local::create_bucket(path));
         local::Foreground foreground(path, std::move(all), detach, common.format);
-        RETURN_IF_ERROR(foreground.start(common.deadline()));
+        RETURN_IF_ERROR(foreground.start(common.deadline(), api_port));
         claim.reset();
+        if (!host.empty() && (api_port || !local::Security(path).is_enabled()))
+            print_note("with --host, everybody who reaches this machine can use the cluster");
         if (common.format == Format::json)
             RETURN_IF_ERROR(print_local_status(directory, Format::json));
         else foreground.tell_ready();
@@ -215,12 +204,19 @@ struct Start {
 struct Stop {
     Directory directory;
     Common common;
+    std::optional<int32_t> only;
 
     base::Status run() const {
-        ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
+        ASSIGN_OR_RETURN(auto folders, local::find_brokers(directory.absolute()));
+        if (only) {
+            ASSIGN_OR_RETURN(const BrokerFolder folder, directory.broker(*only));
+            folders = {folder};
+        }
         ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(directory.absolute()));
         const auto killed = local::stop_brokers(folders, common.deadline());
-        return print_local_result(directory, common.format, "stopped" + killed_text(killed));
+        const std::string subject = only ? fmt::format("broker {} ", *only) : "";
+        return print_local_result(directory, common.format,
+                                  subject + "stopped" + killed_text(killed));
     }
 };
 
@@ -263,7 +259,9 @@ struct Restart {
         ASSIGN_OR_RETURN(const LaunchSettings settings, folder.settings());
         RETURN_IF_ERROR(local::check_not_relocated({folder}));
         local::stop_brokers({folder}, common.deadline());
-        return BringUp{directory, common, "serves again"}.run({folder, settings});
+        ASSIGN_OR_RETURN(const std::string text,
+                         start_local_broker(directory, common, {folder, settings}, "serves again"));
+        return print_local_result(directory, common.format, text);
     }
 };
 
@@ -291,7 +289,16 @@ void add_start(CLI::App& local, Chosen& chosen) {
     command->add_flag("--bucket", start->bucket,
                       "Allow tiered topics, with the folder bucket in the cluster's directory as "
                       "their store (default: as last time)");
-    command->add_flag("--detach", start->detach, "Return once every broker serves");
+    command
+        ->add_option("--host", start->host,
+                     "Advertise this address, and accept clients on all interfaces")
+        ->check(host_mistake);
+    command->add_flag(
+        "--disk-faults", start->disk_faults,
+        "Allow `local disk` and `local lose-power`; deleted files then keep their space");
+    command->add_option("--api-port", start->api_port,
+                        "Take commands such as `kill 1` over HTTP; 0: on a free port");
+    command->add_flag("-d,--detach", start->detach, "Return once every broker serves");
     each_once(command->add_option(
         "--set", start->set,
         "key=value over the brokers' server.properties, until the cluster stops"));
@@ -334,6 +341,36 @@ base::Result<BrokerFolder> Directory::broker(int32_t id) const {
                            "\nTo see which are: moldau " + local::local_command("status", path));
 }
 
+base::Result<std::string> start_local_broker(const Directory& directory, const Common& common,
+                                             const Member& member, const std::string& serves) {
+    ASSIGN_OR_RETURN(const auto folders, local::find_brokers(directory.absolute()));
+    std::vector<Member> all{member};
+    size_t controllers = member.settings.controller ? 1 : 0;
+    size_t running = controllers;
+    for (Member& other : local::members(folders)) {
+        if (other.folder.id() == member.folder.id()) continue;
+        if (other.settings.controller) ++controllers;
+        if (other.settings.controller && other.folder.process()) ++running;
+        all.push_back(std::move(other));
+    }
+    std::ranges::sort(all, {}, [](const Member& m) { return m.folder.id(); });
+    RETURN_IF_ERROR(local::can_start({member}));
+    local::note_ignored_variables(member.folder);
+    ASSIGN_OR_RETURN(const local::Started started,
+                     local::start_broker(member, local::voters(all), false));
+    const size_t majority = controllers / 2 + 1;
+    if (running < majority)
+        return fmt::format("broker {} started (process {}); it serves once {} of the {} run",
+                           member.folder.id(), started.process.pid, majority, controllers);
+    if (const std::string faults = local::faults_affecting(member.folder); !faults.empty())
+        print_note(fmt::format("broker {} may fail to join: {}", member.folder.id(), faults));
+    base::Function<bool()> never = [] { return false; };
+    RETURN_IF_ERROR(
+        local::wait_until_ready({started}, {member.folder.id()}, common.deadline(), never));
+    return fmt::format("broker {} {} on {} (process {})", member.folder.id(), serves,
+                       member.settings.client_address(), started.process.pid);
+}
+
 void add_local(CLI::App& app, Chosen& chosen) {
     CLI::App* local = add_command_group(app, "local", "Run a cluster on this machine");
     add_start(*local, chosen);
@@ -341,7 +378,8 @@ void add_local(CLI::App& app, Chosen& chosen) {
     add_local_status(*local, chosen);
 
     auto [stop, stop_options] =
-        add_command<Stop>(*local, chosen, "stop", "Stop all brokers cleanly");
+        add_command<Stop>(*local, chosen, "stop", "Stop all brokers cleanly, or with ID one");
+    stop->add_option("ID", stop_options->only, "The broker to stop")->check(at_least(0));
     stop_options->directory.add_option(*stop);
     add_format_option(*stop, stop_options->common);
     add_timeout_option(*stop, stop_options->common, "Seconds until a broker is killed");
@@ -359,6 +397,7 @@ void add_local(CLI::App& app, Chosen& chosen) {
     add_local_logs(*local, chosen);
     add_local_scaling(*local, chosen);
     add_local_links(*local, chosen);
+    add_local_disks(*local, chosen);
     add_local_aim(*local, chosen);
 }
 

@@ -50,9 +50,11 @@ struct HealLinks {
     base::Status run() const {
         const std::string path = link.directory.absolute();
         if (link.ends.empty()) {
-            RETURN_IF_ERROR(local::find_brokers(path).status());
+            ASSIGN_OR_RETURN(const auto folders, local::find_brokers(path));
             ASSIGN_OR_RETURN(const CommandLock lock, CommandLock::take(path));
             RETURN_IF_ERROR(Faults(path).heal_all());
+            for (const local::BrokerFolder& folder : folders)
+                RETURN_IF_ERROR(heal_local_disk(link.directory, link.common, folder));
             return link.finish("all links are whole");
         }
         ASSIGN_OR_RETURN(const local::Cut named, link.named());
@@ -79,7 +81,7 @@ void add_local_links(CLI::App& local, Chosen& chosen) {
     heal_options->link.directory.add_option(*heal);
     add_format_option(*heal, heal_options->link.common);
     heal->add_option("ID", heal_options->link.ends,
-                     "The two brokers (default: all that are cut, and all aimed faults)")
+                     "The two brokers (default: all cuts, aimed faults and disk faults)")
         ->expected(2)
         ->check(at_least(0));
 }

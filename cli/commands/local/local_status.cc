@@ -3,8 +3,10 @@
 
 #include <cstdio>
 #include "cli/commands/local/local.h"
+#include "cli/local/api.h"
 #include "cli/local/cluster.h"
 #include "cli/local/faults.h"
+#include "cli/local/faulty_disk.h"
 #include "cli/local/security.h"
 #include "cli/terminal/output.h"
 
@@ -40,6 +42,10 @@ struct Status {
         if (format == Format::json) return base::ok();
         for (const broker::ArmedRule& one : armed)
             std::printf("aimed fault %u is armed: %s\n", one.id, displayable(one.text).c_str());
+        for (const BrokerFolder& folder : folders)
+            if (const std::string fault = name_of(local::FaultyDisk(folder).fault());
+                !fault.empty())
+                std::printf("the disk of broker %d is %s\n", folder.id(), fault.c_str());
         return base::ok();
     }
 
@@ -53,12 +59,10 @@ struct Status {
         const std::string state = !runs ? "stopped" : look.paused ? "paused" : "running";
         Json row{{"broker", folder.id()}, {"state", state}};
         row["pid"] = runs ? Json(process->pid) : nullptr;
-        row["address"] =
-            settings.ok() ? Json("localhost:" + std::to_string(settings->port)) : nullptr;
+        row["address"] = settings.ok() ? Json(settings->client_address()) : nullptr;
         const std::string http = settings.ok() ? local::http_address(*settings) : "";
         row["http"] = http.empty() ? nullptr : Json(http);
-        const std::string registry =
-            settings.ok() ? local::local_url(local::registry_address({folder, *settings})) : "";
+        const std::string registry = settings.ok() ? local::registry_url({folder, *settings}) : "";
         row["schema_registry"] = registry.empty() ? nullptr : Json(registry);
         row["console"] = http.empty() ? nullptr : Json(local::local_url(http) + "/console/");
         const uint16_t grpc = settings.ok() ? settings->controller_port : 0;
@@ -72,6 +76,11 @@ struct Status {
         for (const local::Cut& cut : cuts)
             if (cut.of(folder.id())) cut_from.push_back(cut.other(folder.id()));
         row["cut_from"] = cut_from;
+        const std::string disk_fault = name_of(local::FaultyDisk(folder).fault());
+        row["disk_fault"] = disk_fault.empty() ? nullptr : Json(disk_fault);
+        const std::string api =
+            settings.ok() ? local::api_url(folder.cluster_path(), settings->client_host()) : "";
+        row["api"] = api.empty() ? nullptr : Json(api);
         row["data"] = folder.data_path();
         row["log"] = folder.log_path();
         table.add({std::to_string(folder.id()), state,

@@ -6,7 +6,7 @@
 #include "cli/lab/commands/lab.h"
 #include "cli/lab/report/numbers.h"
 #include "cli/lab/run/replicas.h"
-#include "cli/lab/shims/power_loss.h"
+#include "cli/local/power_loss.h"
 #include "cli/terminal/output.h"
 
 namespace lab {
@@ -178,11 +178,11 @@ struct LosePower {
     bool nothing = false;
 
     base::Status run() const {
-        PowerLoss lost;
+        cli::local::PowerLoss lost;
         if (nothing) {
-            RETURN_IF_ERROR(note_all_safe(notes, directory));
+            RETURN_IF_ERROR(cli::local::note_all_safe(notes, directory));
         } else {
-            ASSIGN_OR_RETURN(lost, lab::lose_power(notes, directory, seed));
+            ASSIGN_OR_RETURN(lost, cli::local::lose_power(notes, directory, seed));
         }
         if (common.format == cli::Format::json)
             cli::print_json({{"bytes", lost.bytes}, {"entries", lost.entries}});

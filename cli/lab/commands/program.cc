@@ -6,6 +6,7 @@
 #include "cli/lab/commands/lab.h"
 #include "cli/lab/commands/outcome.h"
 #include "cli/lab/scenario/words.h"
+#include "cli/schemas/schema_file.h"
 #include "cli/terminal/shell_quote.h"
 #include "common/base/text_file.h"
 
@@ -22,7 +23,7 @@ struct TestCommand {
     std::string match = "key";
     std::string expect = exactly_once;
     bool any_order = false;
-    std::string records, scenario, report, keep;
+    std::string records, schema, scenario, report, keep;
     std::optional<int> rate;
 
     base::Status run() const {
@@ -42,6 +43,7 @@ struct TestCommand {
 
     base::Result<Scenario> read_scenario() const {
         std::string name(program_scenario().name), text(program_scenario().text);
+        if (!schema.empty()) text.append("\n").append(registry_faults());
         if (!scenario.empty()) {
             name = std::filesystem::path(scenario).stem();
             ASSIGN_OR_RETURN(text, base::read_text_file(scenario));
@@ -61,6 +63,12 @@ struct TestCommand {
             setup.templates = absl::StrSplit(text, absl::ByAnyChar("\r\n"), absl::SkipWhitespace());
             if (setup.templates.empty()) return base::invalid(records + " has no record");
         }
+        if (!schema.empty()) {
+            ASSIGN_OR_RETURN(setup.schema, cli::read_schema_file(schema, std::nullopt));
+            if (setup.match.reads_value() && setup.schema->type != registry::SchemaType::Json)
+                return base::invalid(
+                    "--match field: reads only JSON\nWith this schema, match by key or by header.");
+        }
         auto made = load::ProgramRecords::make(std::move(setup));
         if (!made.ok()) return base::invalid(records + ", " + base::message(made.status()));
         return made;
@@ -77,6 +85,7 @@ struct TestCommand {
         add("--match", match, "key");
         add("--expect", expect, exactly_once);
         add("--records", records, "");
+        add("--schema", schema, "");
         add("--scenario", scenario, "");
         add("--rate", rate ? std::to_string(*rate) : "", "");
         if (any_order) words.emplace_back("--any-order");
@@ -112,6 +121,10 @@ void add_lab_test(CLI::App& lab, cli::Chosen& chosen) {
     command
         ->add_option("--records", test->records,
                      "A file of input records as JSON lines, in which {n} is a record's number")
+        ->type_name("FILE");
+    command
+        ->add_option("--schema", test->schema,
+                     "Encode the input's values with this schema, and let the registry fail too")
         ->type_name("FILE");
     command->add_option("--scenario", test->scenario, "A file with other faults than the usual")
         ->type_name("FILE");

@@ -8,6 +8,7 @@
 #include "cli/lab/faults/packets.h"
 #include "cli/lab/run/runner.h"
 #include "cli/lab/scenario/random_scenario.h"
+#include "cli/local/cluster.h"
 #include "cli/terminal/client_arguments.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/shell_quote.h"
@@ -64,6 +65,12 @@ struct RunCommand {
             ASSIGN_OR_RETURN(settings.platform, Platform::parse(on));
         }
         if (!against.empty() || !on.empty()) settings.against = common;
+        if (settings.platform && !settings.platform->local_path().empty()) {
+            ASSIGN_OR_RETURN(const auto folders,
+                             cli::local::find_brokers(settings.platform->local_path()));
+            ASSIGN_OR_RETURN(settings.against,
+                             cli::local::client_options(cli::local::members(folders), common));
+        }
         if (!against.empty()) settings.against->bootstrap = cli::without_listener_names(against);
         settings.python = client == python_client;
         settings.native = client == native_client || settings.python;
@@ -140,7 +147,7 @@ void add_lab_run(CLI::App& lab, cli::Chosen& chosen) {
                         "HOST:PORT of a cluster that runs; its faults are up to you, or --on");
     command->add_option("--on", run->on,
                         "What runs the cluster (default: that at localhost:9092) and breaks it: "
-                        "docker, podman or kubernetes:NAMESPACE");
+                        "local, local:DIR, docker, podman or kubernetes:NAMESPACE");
     command
         ->add_option("--client", run->client,
                      "What sends, reads and commits without transactions: librdkafka, or Moldau's "

@@ -11,6 +11,7 @@
 #include "cli/cluster/health.h"
 #include "cli/cluster/quorum.h"
 #include "cli/lab/cluster/risks.h"
+#include "cli/local/faulty_disk.h"
 #include "cli/local/process.h"
 #include "cli/terminal/output.h"
 #include "common/base/contains.h"
@@ -161,7 +162,24 @@ bool ExternalCluster::is_certain(FaultAction action) const {
            !options_.commands.contains(name_of(action));
 }
 
+std::vector<int32_t> ExternalCluster::ended() const {
+    std::vector<int32_t> out;
+    if (local_path().empty()) return out;
+    for (const Watch::Broker& one : brokers_)
+        if (!cli::local::BrokerFolder(local_path(), one.node_id).process())
+            out.push_back(one.node_id);
+    return out;
+}
+
+std::optional<bool> ExternalCluster::has_hit_fault(FaultAction, int32_t broker) const {
+    if (local_path().empty()) return std::nullopt;
+    return cli::local::FaultyDisk({local_path(), broker}).was_hit();
+}
+
 base::Status ExternalCluster::check_supported(FaultAction action) const {
+    if (!local_path().empty() && is_rule(action)) return base::ok();
+    if (!local_path().empty() && needs_disk_shim(action))
+        return cli::local::FaultyDisk({local_path(), brokers_.front().node_id}).check_enabled();
     if (action >= FaultAction::damage_log)
         return base::precondition(std::string(name_of(action)) +
                                   " is possible only with brokers that the lab starts");
@@ -180,9 +198,15 @@ std::vector<Watch::Broker> ExternalCluster::brokers_of(const ActionRequest& requ
 
 base::Status ExternalCluster::execute(const ActionRequest& request) {
     RETURN_IF_ERROR(check_supported(request.action));
+    if (is_rule(request.action)) return rules_.execute(request);
     ASSIGN_OR_RETURN(const std::string shell_command, command_for(request.action));
     if (shell_command.empty()) return prompt_operator(request);
     std::vector<Watch::Broker> selected = brokers_of(request);
+    // `moldau local start` refuses a broker that runs.
+    if (request.action == FaultAction::start && !local_path().empty())
+        std::erase_if(selected, [down = ended()](const Watch::Broker& broker) {
+            return !base::contains(down, broker.node_id);
+        });
     base::Status status;  // the first failure; the remaining brokers are still processed
     std::erase_if(selected, [&](const Watch::Broker& broker) {
         const base::Status done = command(shell_command, request, broker);

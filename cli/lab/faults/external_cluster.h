@@ -7,6 +7,7 @@
 
 #include "cli/client/access.h"
 #include "cli/lab/cluster/watch.h"
+#include "cli/lab/faults/aimed_rules.h"
 #include "cli/lab/faults/manual_step.h"
 #include "cli/lab/faults/platform.h"
 #include "cli/lab/faults/target.h"
@@ -36,9 +37,12 @@ class ExternalCluster : public Target {
     base::Status check_supported(FaultAction) const override;
     base::Status execute(const ActionRequest&) override;
     void on_interrupt() override { is_interrupted_ = true; }
+    std::vector<int32_t> ended() const override;
+    std::optional<bool> has_hit_fault(FaultAction, int32_t broker) const override;
+    uint64_t hits_of(const std::string& rule) const override { return rules_.hits_of(rule); }
     bool is_certain(FaultAction) const override;
     bool is_manual(FaultAction action) const override {
-        return command_for(action).value_or("").empty();
+        return !is_rule(action) && command_for(action).value_or("").empty();
     }
     bool is_external() const override { return true; }
     base::Result<bool> is_settled(bool in_sync) override;
@@ -47,6 +51,14 @@ class ExternalCluster : public Target {
   private:
     ExternalCluster(Options options, cli::Access access, std::vector<Watch::Broker> brokers)
         : options_(std::move(options)), access_(std::move(access)), brokers_(std::move(brokers)) {}
+
+    static bool is_rule(FaultAction action) {
+        return action == FaultAction::aim || action == FaultAction::disarm;
+    }
+    /// The cluster's directory if `moldau local` runs it; otherwise empty.
+    std::string local_path() const {
+        return options_.platform ? options_.platform->local_path() : "";
+    }
 
     base::Status reach_all() const;
     base::Status find_names();
@@ -65,6 +77,7 @@ class ExternalCluster : public Target {
     const cli::Access access_;
     const std::vector<Watch::Broker> brokers_;
     Platform::Names names_;
+    AimedRules rules_{local_path()};
     bool is_interrupted_ = false;
     std::string given_up_;  // a step that the operator gave up; it is not prompted for again
     size_t voters_ = 0;     // controllers in the healthy cluster; 0: unknown

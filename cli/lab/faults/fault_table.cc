@@ -46,6 +46,7 @@ std::optional<ActionRequest> inverse_of(ActionRequest request) {
         case FaultAction::replace_program:
             request.action = FaultAction::resume_program;
             break;
+        case FaultAction::restart_program:
         case FaultAction::expire_sessions:
         case FaultAction::trim_input:
         case FaultAction::launch:

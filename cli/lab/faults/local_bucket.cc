@@ -9,7 +9,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "cli/lab/faults/local_cluster.h"
-#include "cli/lab/shims/power_loss.h"
 #include "cli/local/bucket.h"
 #include "cli/terminal/files.h"
 
@@ -60,7 +59,7 @@ size_t LocalCluster::count_bucket_failures() const {
 
 base::Status LocalCluster::run_backup_command(const std::vector<std::string>& arguments) const {
     constexpr std::chrono::minutes timeout{10};
-    ASSIGN_OR_RETURN(const SubprocessResult result, run_command(arguments, timeout));
+    ASSIGN_OR_RETURN(const cli::local::SubprocessResult result, run_command(arguments, timeout));
     if (result.exit_code == 0) return base::ok();
     return base::data_loss(
         absl::StrCat("`moldau ", arguments[0], " ", arguments[1], "` failed: ", result.output));
@@ -89,7 +88,7 @@ base::Status LocalCluster::restore_node(int32_t broker, const std::string& from)
     RETURN_IF_ERROR(run_backup_command(with_options(
         {"restore", "node", "--yes", "--from", from, "--config", folder.properties_path()},
         options)));
-    return setup_.disk_faults ? note_all_safe(notes(broker), folder.data_path()) : base::ok();
+    return setup_.disk_faults ? disk(broker).mark_all_durable() : base::ok();
 }
 
 base::Result<Successor> LocalCluster::restore_cluster(const std::string& topic) {

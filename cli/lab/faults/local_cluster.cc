@@ -9,14 +9,11 @@
 
 #include "absl/strings/str_replace.h"
 #include "cli/lab/faults/fault_table.h"
-#include "cli/lab/shims/power_loss.h"
 #include "cli/local/faults.h"
 #include "cli/local/port_claim.h"
 #include "cli/local/security.h"
 #include "cli/node/certificates.h"
-#include "cli/terminal/files.h"
 #include "cli/terminal/output.h"
-#include "common/base/file.h"
 
 namespace lab {
 namespace {
@@ -75,24 +72,15 @@ void address_by_name(std::vector<cli::local::Member>& members, std::string& vote
 
 }  // namespace
 
-base::Result<std::string> find_shim(const std::string& kind) {
-    const std::string name = "libmoldau_" + kind + "_shim.so";
-    std::error_code error;
-    const fs::path here = fs::read_symlink("/proc/self/exe", error).parent_path();
-    // LD_PRELOAD can't quote blanks in a path, but the loader expands $ORIGIN after splitting it.
-    for (const std::string& relative : {name, "../lib/moldau/" + name})
-        if (fs::exists(here / relative, error)) return "$ORIGIN/" + relative;
-    return base::not_found(name + ", which the faults need, is neither in " + here.string() +
-                           " nor in ../lib/moldau");
-}
-
 LocalCluster::LocalCluster(const std::string& path, const Setup& setup,
                            base::Function<bool()> interrupted)
     : path_(path), setup_(setup), interrupted_(std::move(interrupted)), random_(setup.seed) {
     for (int32_t id = 0; id < setup.max_brokers; ++id) {
         if (id >= setup.brokers) absent_.insert(id);
         members_.push_back({cli::local::BrokerFolder(path, id),
-                            {.set = options_of(id), .controller = id < setup.voters}});
+                            {.set = options_of(id),
+                             .controller = id < setup.voters,
+                             .disk_faults = setup.disk_faults}});
     }
 }
 
@@ -148,6 +136,9 @@ std::vector<Watch::Broker> LocalCluster::spares() const {
 base::Result<cli::local::PortClaim> LocalCluster::assign_ports() {
     for (cli::local::Member& one : members_) one.settings.port = 0;
     ASSIGN_OR_RETURN(auto ports, cli::local::PortClaim::assign_free_ports(members_));
+    if (setup_.registry)
+        for (cli::local::Member& one : members_)
+            one.settings.registry_port = cli::local::usual_registry_port(one.settings.port);
     clients_.bootstrap = addresses(members_, &cli::local::LaunchSettings::port);
     return ports;
 }
@@ -163,50 +154,20 @@ base::Status LocalCluster::start_all() {
         RETURN_IF_ERROR(security.enable());
         clients_.command_config = security.client_path();
     }
-    for (cli::local::Member& one : members_) {
-        const int32_t id = one.folder.id();
-        if (setup_.disk_faults) {
-            RETURN_IF_ERROR(one.folder.prepare(one.settings.controller));
-            RETURN_IF_ERROR(note_all_safe(notes(id), one.folder.data_path()));
-        }
-        if (setup_.clock_faults) RETURN_IF_ERROR(clock_offset(id).make());
-        if (setup_.dns_faults) RETURN_IF_ERROR(dns_delay(id).make());
-        ASSIGN_OR_RETURN(one.environment, environment(id));
-    }
+    for (cli::local::Member& one : members_) RETURN_IF_ERROR(add_shims(one));
     return start(all());
 }
 
-base::Result<std::vector<std::string>> LocalCluster::environment(int32_t broker) const {
-    std::vector<std::string> out;
-    std::vector<std::string> shims;
-    if (setup_.disk_faults) {
-        shims.emplace_back("disk");
-        out = {"DISK_SHIM_NOTES=" + notes(broker),
-               "DISK_SHIM_KEPT=" + member(broker).folder.data_path() + "/" + kept_folder,
-               "DISK_SHIM_FAULT=" + fault_file(broker)};
-    }
-    if (setup_.clock_faults) {
-        shims.emplace_back("clock");
-        out.push_back("CLOCK_SHIM_FILE=" + clock_offset(broker).path());
-    }
-    if (setup_.dns_faults) {
-        shims.emplace_back("dns");
-        out.push_back("DNS_SHIM_FILE=" + dns_delay(broker).path());
-    }
-    std::string preloaded;
-    for (const std::string& kind : shims) {
-        ASSIGN_OR_RETURN(const std::string shim, find_shim(kind));
-        preloaded += (preloaded.empty() ? "" : ":") + shim;
-    }
-    if (!preloaded.empty()) out.push_back("LD_PRELOAD=" + preloaded);
-    return out;
-}
-
-std::string LocalCluster::notes(int32_t broker) const {
-    return path_ + "/disk-" + std::to_string(broker) + ".notes";
-}
-std::string LocalCluster::fault_file(int32_t broker) const {
-    return path_ + "/disk-" + std::to_string(broker) + ".fault";
+base::Status LocalCluster::add_shims(cli::local::Member& member) const {
+    const auto add = [&](const char* kind, const char* variable, const ShimTime& time) {
+        member.shims.emplace_back(kind);
+        member.environment.push_back(variable + ("=" + time.path()));
+        return time.make();
+    };
+    const int32_t id = member.folder.id();
+    if (setup_.clock_faults) RETURN_IF_ERROR(add("clock", "CLOCK_SHIM_FILE", clock_offset(id)));
+    if (setup_.dns_faults) RETURN_IF_ERROR(add("dns", "DNS_SHIM_FILE", dns_delay(id)));
+    return base::ok();
 }
 
 ShimTime LocalCluster::clock_offset(int32_t broker) const {
@@ -218,9 +179,7 @@ ShimTime LocalCluster::dns_delay(int32_t broker) const {
 
 base::Status LocalCluster::check_supported(FaultAction action) const {
     if (drops_packets(action) || action == FaultAction::slow_network) return Packets::can_drop();
-    const bool of_disks = (action >= FaultAction::slow_disk && action <= FaultAction::lose_power) ||
-                          action == FaultAction::fill_metadata;
-    if (!of_disks || setup_.disk_faults) return base::ok();
+    if (!needs_disk_shim(action) || setup_.disk_faults) return base::ok();
     return base::precondition("the brokers were started without the library that spoils disks");
 }
 
@@ -313,6 +272,12 @@ void LocalCluster::reap() {
         exit_statuses_[process] = status;
 }
 
+bool LocalCluster::was_killed_by_rule(int32_t broker) const {
+    constexpr size_t lines = 20;
+    const std::string tail = member(broker).folder.log_tail(launched_.at(broker).log_from, lines);
+    return tail.find(broker::RuleFiles::kKillMessage) != std::string::npos;
+}
+
 base::Status LocalCluster::check_for_crashes() {
     for (const cli::local::Member& one : members_) {
         const int32_t id = one.folder.id();
@@ -381,29 +346,24 @@ base::Status LocalCluster::set_shim_time(const ActionRequest& request) const {
     return base::ok();
 }
 
-base::Status LocalCluster::inject_disk_fault(const ActionRequest& request) {
-    const std::string text =
-        request.action == FaultAction::slow_disk
-            ? "slow " + std::to_string(static_cast<int64_t>(request.seconds * 1000))
-        : request.action == FaultAction::fail_disk     ? "fail"
-        : request.action == FaultAction::fill_metadata ? "full"
-                                                       : "no-space";
-    for (const int32_t id : request.brokers) {
-        faults_before_[id] = count_disk_faults(notes(id));
-        RETURN_IF_ERROR(cli::write_file(fault_file(id), text));
-    }
+base::Status LocalCluster::inject_disk_fault(const ActionRequest& request) const {
+    using Fault = cli::local::FaultyDisk::Fault;
+    const Fault fault = request.action == FaultAction::slow_disk   ? Fault::slow
+                        : request.action == FaultAction::fail_disk ? Fault::failed
+                        : request.action == FaultAction::fill_disk ? Fault::full
+                                                                   : Fault::full_for_metadata;
+    const std::chrono::milliseconds delay(static_cast<int64_t>(request.seconds * 1000));
+    for (const int32_t id : request.brokers) RETURN_IF_ERROR(disk(id).inject(fault, delay));
     return base::ok();
 }
 
-/// After a failed sync a broker does not use the directory again until it restarts.
 base::Status LocalCluster::free_disks(const std::vector<int32_t>& brokers) {
+    using Fault = cli::local::FaultyDisk::Fault;
     for (const int32_t id : brokers) {
-        const auto fault = base::read_file(fault_file(id));
-        std::error_code ignored;
-        fs::remove(fault_file(id), ignored);
-        faults_before_.erase(id);
-        if (fault.ok() && *fault == "fail") RETURN_IF_ERROR(kill({id}));
-        if (fault.ok() && *fault == "full") probe_failures_[id] = 0;
+        const Fault fault = disk(id).fault();
+        disk(id).heal();
+        if (fault == Fault::failed) RETURN_IF_ERROR(kill({id}));
+        if (fault == Fault::full_for_metadata) probe_failures_[id] = 0;
     }
     return base::ok();
 }
@@ -418,9 +378,7 @@ base::Status LocalCluster::lose_power(const ActionRequest& request) {
     }
     RETURN_IF_ERROR(kill(request.brokers));
     RETURN_IF_ERROR(free_disks(request.brokers));
-    for (const int32_t id : request.brokers)
-        RETURN_IF_ERROR(
-            lab::lose_power(notes(id), member(id).folder.data_path(), random_()).status());
+    for (const int32_t id : request.brokers) RETURN_IF_ERROR(disk(id).lose_power(random_()));
     return base::ok();
 }
 
@@ -523,12 +481,12 @@ base::Status LocalCluster::dispatch(const ActionRequest& request) {
         case FaultAction::unregister:
             return run_broker_command(request);
         case FaultAction::aim:
-            return aim(request);
         case FaultAction::disarm:
-            return disarm(request);
+            return rules_.execute(request);
         case FaultAction::start_program:
         case FaultAction::kill_program:
         case FaultAction::stop_program:
+        case FaultAction::restart_program:
         case FaultAction::replace_program:
         case FaultAction::resume_program:
         case FaultAction::expire_sessions:

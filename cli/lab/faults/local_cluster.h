@@ -12,14 +12,16 @@
 
 #include "cli/lab/cluster/successor.h"
 #include "cli/lab/cluster/watch.h"
+#include "cli/lab/faults/aimed_rules.h"
 #include "cli/lab/faults/packets.h"
 #include "cli/lab/faults/shim_time.h"
 #include "cli/lab/faults/silence.h"
-#include "cli/lab/faults/subprocess.h"
 #include "cli/lab/faults/target.h"
 #include "cli/lab/load/shared.h"
 #include "cli/local/cluster.h"
+#include "cli/local/faulty_disk.h"
 #include "cli/local/port_claim.h"
+#include "cli/local/subprocess.h"
 #include "common/base/function.h"
 
 namespace lab {
@@ -36,6 +38,7 @@ class LocalCluster : public Target {
         bool disk_faults = false, clock_faults = false, dns_faults = false;
         bool damages_disks = false;        // the scenario uses FaultAction::damage_disk
         bool secure = false;               // clients log in, over TLS
+        bool registry = false;             // each broker serves the schema registry
         bool bucket = false;               // a folder beside the brokers
         std::vector<std::string> options;  // key=value
         uint64_t seed = 0;                 // for random choices
@@ -50,6 +53,7 @@ class LocalCluster : public Target {
     std::string text() const override;
     const cli::Common& clients() const override { return clients_; }
     load::GrpcAccess grpc() const;
+    std::string registry_url() const { return cli::local::registry_url(member(0)); }
     /// The brokers that can be added, as Metadata will list them.
     std::vector<Watch::Broker> spares() const;
     base::Status check_supported(FaultAction) const override;
@@ -58,7 +62,7 @@ class LocalCluster : public Target {
     std::vector<int32_t> absent() const override { return {absent_.begin(), absent_.end()}; }
     base::Status check_for_crashes() override;
     std::optional<bool> has_hit_fault(FaultAction, int32_t broker) const override;
-    uint64_t hits_of(const std::string& rule) const override;
+    uint64_t hits_of(const std::string& rule) const override { return rules_.hits_of(rule); }
     bool is_led() const override;
     base::Result<bool> is_settled(bool in_sync) override;
     std::string unsettled() const override { return unsettled_; }
@@ -86,7 +90,7 @@ class LocalCluster : public Target {
     base::Result<cli::local::PortClaim> assign_ports();
     /// The broker's options while it is not misconfigured, as key=value.
     std::vector<std::string> options_of(int32_t broker) const;
-    base::Result<std::vector<std::string>> environment(int32_t broker) const;
+    base::Status add_shims(cli::local::Member&) const;
     /// Launches those that are not running, without waiting until they serve.
     base::Status launch(const std::vector<int32_t>& brokers);
     base::Status start(const std::vector<int32_t>& brokers);
@@ -95,11 +99,12 @@ class LocalCluster : public Target {
     base::Status lose_disks(const std::vector<int32_t>& brokers);
     /// Deletes the brokers' data; nothing restarts them until they are added again.
     base::Status discard(const std::vector<int32_t>& brokers);
+    bool was_killed_by_rule(int32_t broker) const;
     /// Collects the exit statuses of child processes.
     void reap();
     /// Sets the brokers' clock offset or DNS delay.
     base::Status set_shim_time(const ActionRequest&) const;
-    base::Status inject_disk_fault(const ActionRequest&);
+    base::Status inject_disk_fault(const ActionRequest&) const;
     base::Status free_disks(const std::vector<int32_t>& brokers);
     base::Status lose_power(const ActionRequest&);
     base::Status signal(int32_t broker, Scope, int number) const;
@@ -140,16 +145,10 @@ class LocalCluster : public Target {
     /// A refusal is no error. kFailedPrecondition: the command timed out, or was not understood.
     base::Status run_broker_command(const ActionRequest&) const;
     /// Runs this program with those arguments.
-    base::Result<SubprocessResult> run_command(std::vector<std::string> arguments,
-                                               std::chrono::seconds timeout) const;
+    base::Result<cli::local::SubprocessResult> run_command(std::vector<std::string> arguments,
+                                                           std::chrono::seconds timeout) const;
     /// Appends the arguments that connect a command to the cluster.
     std::vector<std::string> as_client(std::vector<std::string> arguments) const;
-
-    // In local_rules.cc.
-    base::Status aim(const ActionRequest&);
-    base::Status disarm(const ActionRequest&);
-    base::Status wait_until_rules_apply() const;
-    bool was_killed_by_rule(int32_t broker) const;
 
     // In local_bucket.cc.
     std::string bucket_path() const { return path_ + "/bucket"; }
@@ -165,8 +164,9 @@ class LocalCluster : public Target {
     const cli::local::Member& member(int32_t broker) const {
         return members_[static_cast<size_t>(broker)];
     }
-    std::string notes(int32_t broker) const;
-    std::string fault_file(int32_t broker) const;
+    cli::local::FaultyDisk disk(int32_t broker) const {
+        return cli::local::FaultyDisk(member(broker).folder);
+    }
     ShimTime clock_offset(int32_t broker) const;
     ShimTime dns_delay(int32_t broker) const;
     Packets packets() const { return Packets(path_ + "/iptables.log"); }
@@ -176,7 +176,6 @@ class LocalCluster : public Target {
     base::Function<bool()> interrupted_;
     std::vector<cli::local::Member> members_;  // by id
     std::set<int32_t> absent_;
-    std::map<int32_t, uint64_t> faults_before_;  // the shim's fault count when a disk fault began
     // The repairs that each broker had logged before its log was damaged.
     std::map<int32_t, size_t> repairs_before_;
     std::map<int32_t, int> probe_failures_;  // consecutive failed probes of supervised brokers
@@ -185,19 +184,15 @@ class LocalCluster : public Target {
     std::set<int32_t> unready_;                        // launched, and not yet seen to serve
     std::set<int32_t> damaged_;  // or restored, until the cluster has recovered
     std::map<int32_t, Silence> silences_;
-    std::multimap<std::string, uint32_t> rules_;  // the ids of the armed ones, by their text
-    std::string topic_id_;                        // of the topic whose segments are damaged
-    int bursts_ = 0;                              // each uses a new topic
-    size_t bucket_failures_before_ = 0;           // logged before its last outage
+    AimedRules rules_{path_};
+    std::string topic_id_;               // of the topic whose segments are damaged
+    int bursts_ = 0;                     // each uses a new topic
+    size_t bucket_failures_before_ = 0;  // logged before its last outage
     Offsets ends_before_backup_;
     std::map<pid_t, int> exit_statuses_;  // from waitpid()
     std::mt19937_64 random_;
     cli::Common clients_;
     std::string unsettled_;  // as of the last check
 };
-
-/// Finds the "disk", "clock" or "dns" shim: next to this program in a build tree, or else in the
-/// installation. Returns its entry for a broker's LD_PRELOAD, or kNotFound.
-base::Result<std::string> find_shim(const std::string& kind);
 
 }  // namespace lab

@@ -17,7 +17,6 @@
 #include "cli/lab/faults/fault_table.h"
 #include "cli/lab/faults/large_requests.h"
 #include "cli/lab/faults/local_cluster.h"
-#include "cli/lab/shims/power_loss.h"
 #include "common/base/bytes.h"
 #include "common/base/file.h"
 
@@ -68,9 +67,7 @@ std::optional<bool> LocalCluster::has_hit_fault(FaultAction action, int32_t brok
         const auto before = repairs_before_.find(broker);
         return before == repairs_before_.end() || count_in_log(broker, repaired) > before->second;
     }
-    const auto before = faults_before_.find(broker);
-    if (before == faults_before_.end()) return std::nullopt;
-    return count_disk_faults(notes(broker)) > before->second;
+    return disk(broker).was_hit();
 }
 
 base::Status LocalCluster::damage_log(int32_t broker, const std::string& topic) {
@@ -230,7 +227,9 @@ base::Result<bool> LocalCluster::is_settled(bool in_sync) {
     if (!in_sync || !health.ok()) return false;
     damaged_.clear();
     probe_failures_.clear();
-    std::erase_if(may_end_, [&](int32_t broker) { return !faults_before_.contains(broker); });
+    std::erase_if(may_end_, [&](int32_t broker) {
+        return disk(broker).fault() == cli::local::FaultyDisk::Fault::none;
+    });
     return true;
 }
 

@@ -11,7 +11,6 @@
 #include "cli/client/kafka_client.h"
 #include "cli/cluster/overview.h"
 #include "cli/lab/faults/local_cluster.h"
-#include "cli/lab/faults/subprocess.h"
 #include "common/base/contains.h"
 
 namespace lab {
@@ -64,13 +63,11 @@ bool LocalCluster::is_named_as_misconfigured(int32_t broker) const {
            });
 }
 
-base::Result<SubprocessResult> LocalCluster::run_command(std::vector<std::string> arguments,
-                                                         std::chrono::seconds timeout) const {
-    std::error_code error;
-    const std::string program = std::filesystem::read_symlink("/proc/self/exe", error);
-    if (error) return base::precondition("can't find this program's file: " + error.message());
+base::Result<cli::local::SubprocessResult> LocalCluster::run_command(
+    std::vector<std::string> arguments, std::chrono::seconds timeout) const {
+    ASSIGN_OR_RETURN(const std::string program, cli::local::own_program());
     arguments.insert(arguments.begin(), program);
-    return run_subprocess(std::move(arguments), path_ + "/command.log", timeout);
+    return cli::local::run_subprocess(std::move(arguments), path_ + "/command.log", timeout);
 }
 
 std::vector<std::string> LocalCluster::as_client(std::vector<std::string> arguments) const {
@@ -84,7 +81,7 @@ std::vector<std::string> LocalCluster::as_client(std::vector<std::string> argume
 base::Status LocalCluster::run_broker_command(const ActionRequest& request) const {
     constexpr std::chrono::seconds timeout{90};  // above the commands' own
     for (const int32_t id : request.brokers) {
-        ASSIGN_OR_RETURN(const SubprocessResult result,
+        ASSIGN_OR_RETURN(const cli::local::SubprocessResult result,
                          run_command(as_client(broker_command(request.action, id)), timeout));
         const std::string response = result.output.substr(0, result.output.find('\n'));
         if (!result.exit_code || (*result.exit_code != 0 && !is_refusal(*result.exit_code)))

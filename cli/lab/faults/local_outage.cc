@@ -6,7 +6,7 @@
 #include "cli/lab/cluster/leaders.h"
 #include "cli/lab/faults/damage.h"
 #include "cli/lab/faults/local_cluster.h"
-#include "cli/lab/shims/power_loss.h"
+#include "cli/local/power_loss.h"
 #include "common/base/contains.h"
 #include "common/base/file.h"
 
@@ -18,7 +18,7 @@ base::Status copy_directory(const std::string& from, const std::string& to) {
     std::error_code error;
     fs::remove_all(to, error);
     if (!error) fs::copy(from, to, fs::copy_options::recursive, error);
-    if (!error) fs::remove_all(fs::path(to) / kept_folder, error);
+    if (!error) fs::remove_all(fs::path(to) / cli::local::kept_folder, error);
     if (!error) return base::ok();
     return base::precondition("can't copy " + from + " to " + to + ": " + error.message());
 }
@@ -80,7 +80,7 @@ base::Status LocalCluster::damage_disks(const ActionRequest& request) {
                          request.action == FaultAction::restore_disk
                              ? restore(id)
                              : damage_directory(request.damage, data_path, topic_id_, random_));
-        if (setup_.disk_faults) RETURN_IF_ERROR(note_all_safe(notes(id), data_path));
+        if (setup_.disk_faults) RETURN_IF_ERROR(disk(id).mark_all_durable());
         damaged_.insert(id);
         if (request.on_detail) request.on_detail(done);
     }

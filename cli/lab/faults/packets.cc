@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "cli/lab/faults/subprocess.h"
+#include "cli/local/subprocess.h"
 
 namespace lab {
 namespace {
@@ -22,8 +22,8 @@ base::Result<std::string> run_tool(const std::string& log_path, const std::strin
     std::vector<std::string> command_line{"/usr/bin/env", tool};
     command_line.insert(command_line.end(), arguments.begin(), arguments.end());
     constexpr std::chrono::seconds timeout{30};
-    ASSIGN_OR_RETURN(const SubprocessResult result,
-                     run_subprocess(std::move(command_line), log_path, timeout));
+    ASSIGN_OR_RETURN(const cli::local::SubprocessResult result,
+                     cli::local::run_subprocess(std::move(command_line), log_path, timeout));
     if (result.exit_code == 0) return result.output;
     return base::precondition(tool + " failed: " + result.output);
 }

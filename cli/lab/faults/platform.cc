@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <iterator>
 #include <nlohmann/json.hpp>
 #include <set>
@@ -14,6 +15,9 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "cli/client/socket.h"
+#include "cli/local/folder.h"
+#include "cli/local/subprocess.h"
+#include "cli/terminal/shell_quote.h"
 #include "common/io/host.h"
 
 namespace lab {
@@ -92,6 +96,36 @@ std::string pod_command(FaultAction action) {
     }
 }
 
+/// The arguments of `moldau local`.
+std::string local_arguments(FaultAction action) {
+    switch (action) {
+        case FaultAction::start:
+        case FaultAction::stop:
+            return std::string(name_of(action)) + " {name} --timeout 100";
+        case FaultAction::kill:
+        case FaultAction::pause:
+        case FaultAction::resume:
+        case FaultAction::lose_power:
+            return std::string(name_of(action)) + " {name}";
+        case FaultAction::cut:
+            return "cut {name} {other_name}";
+        case FaultAction::join:
+            return "heal {name} {other_name}";
+        case FaultAction::slow_disk:
+            return "disk slow {name} --by {ms}ms";
+        case FaultAction::fail_disk:
+            return "disk fail {name}";
+        case FaultAction::fill_disk:
+            return "disk fill {name}";
+        case FaultAction::free_disk:
+            return "disk heal {name} --timeout 100";
+        case FaultAction::lose_disk:
+            return "disk lose {name}";
+        default:
+            return "";
+    }
+}
+
 /// Explains why the platform has no command for the action.
 std::string unsupported_reason(FaultAction action) {
     switch (action) {
@@ -152,6 +186,20 @@ std::vector<Workload> containers_in(const PlainJson& all) {
         workload.is_restartable =
             !one.value("HostConfig", PlainJson::object()).value("AutoRemove", false);
         out.push_back(std::move(workload));
+    }
+    return out;
+}
+
+std::vector<Workload> local_brokers_in(const PlainJson& all) {
+    std::vector<Workload> out;
+    for (const PlainJson& one : all) {
+        if (one.at("address").is_null()) continue;
+        const std::string address = one.at("address");
+        const size_t colon = address.rfind(':');
+        const auto port = static_cast<uint16_t>(std::stoi(address.substr(colon + 1)));
+        out.push_back({.name = one.at("broker").dump(),
+                       .host_ports = {{address.substr(0, colon), port}},
+                       .is_restartable = true});
     }
     return out;
 }
@@ -238,19 +286,28 @@ base::Result<Platform> Platform::parse(const std::string& text) {
         out.program_ = text;
         return out;
     }
+    if (constexpr std::string_view local = "local:"; text == "local" || text.starts_with(local)) {
+        ASSIGN_OR_RETURN(const std::string program, cli::local::own_program());
+        out.program_ = cli::shell_quoted(program) + " local";
+        out.local_path_ = std::filesystem::absolute(
+            text.size() > local.size() ? text.substr(local.size()) : cli::local::kDefaultDirectory);
+        return out;
+    }
     constexpr std::string_view kind = "kubernetes";
     const std::string name_space = text == kind                      ? "moldau"
                                    : text.starts_with("kubernetes:") ? text.substr(kind.size() + 1)
                                                                      : "";
     if (!is_shell_safe(name_space))
         return base::invalid("brokers can't be run by '" + text +
-                             "'\nSay docker, podman or kubernetes:NAMESPACE.");
+                             "'\nSay local, docker, podman or kubernetes:NAMESPACE.");
     out.pods_ = true;
     out.program_ = "kubectl --namespace=" + name_space;
     return out;
 }
 
 std::string Platform::list_command() const {
+    if (!local_path_.empty())
+        return program_ + " status -o json --dir " + cli::shell_quoted(local_path_);
     if (pods_) return program_ + " get pods,services --output=json";
     return program_ + " inspect $(" + program_ + " ps --quiet)";
 }
@@ -260,7 +317,9 @@ base::Result<Platform::Names> Platform::names(const std::vector<Watch::Broker>& 
     std::vector<Workload> workloads;
     try {
         const PlainJson parsed = PlainJson::parse(std::string_view(output));
-        workloads = pods_ ? pods_in(parsed) : containers_in(parsed);
+        workloads = !local_path_.empty() ? local_brokers_in(parsed)
+                    : pods_              ? pods_in(parsed)
+                                         : containers_in(parsed);
     } catch (const PlainJson::exception& error) {
         return base::precondition("`" + list_command() +
                                   "` says what can't be read: " + error.what());
@@ -285,6 +344,9 @@ base::Result<Platform::Names> Platform::names(const std::vector<Watch::Broker>& 
 }
 
 base::Result<std::string> Platform::command(FaultAction action) const {
+    if (const std::string arguments = local_arguments(action);
+        !local_path_.empty() && !arguments.empty())
+        return program_ + " " + arguments + " --dir " + cli::shell_quoted(local_path_);
     const std::string text = pods_ ? pod_command(action) : container_command(action);
     if (text.empty()) return not_possible(action, unsupported_reason(action));
     const bool of_network = action == FaultAction::cut || action == FaultAction::join;

@@ -15,16 +15,18 @@ namespace lab {
 /// untrusted.
 bool is_shell_safe(std::string_view text);
 
-/// Runs the brokers of an external cluster in containers or pods. It maps each broker to its
-/// container or pod, and each action to a shell command.
+/// Runs the brokers of an external cluster in containers, in pods or by `moldau local`. It maps
+/// each broker to its name there, and each action to a shell command.
 class Platform {
   public:
     using Names = std::map<int32_t, std::string>;  // by broker id
 
-    /// Accepts docker, podman, kubernetes or kubernetes:NAMESPACE; otherwise kInvalidArgument.
+    /// Accepts docker, podman, kubernetes[:NAMESPACE] or local[:DIR]; otherwise kInvalidArgument.
     static base::Result<Platform> parse(const std::string& text);
 
     const std::string& text() const { return text_; }
+    /// The directory of the local cluster; empty on other platforms.
+    const std::string& local_path() const { return local_path_; }
     /// The command whose output names() parses.
     std::string list_command() const;
     /// Finds each broker's container or pod by its advertised address. kFailedPrecondition: none or
@@ -39,6 +41,7 @@ class Platform {
   private:
     std::string text_;
     std::string program_;  // including the options of every call
+    std::string local_path_;
     bool pods_ = false;
 };
 

@@ -39,6 +39,9 @@ base::Status Program::execute(FaultAction action) {
             return end(SIGKILL);
         case FaultAction::stop_program:
             return end(SIGTERM);
+        case FaultAction::restart_program:
+            RETURN_IF_ERROR(end(SIGTERM));
+            return start();
         case FaultAction::replace_program:
             return replace();
         case FaultAction::resume_program:
@@ -59,6 +62,7 @@ base::Status Program::start() {
                            .log_path = setup_.log_path,
                            .dies_with_parent = true,
                            .environment = {"KAFKA_BOOTSTRAP_SERVERS=" + setup_.clients.bootstrap,
+                                           "SCHEMA_REGISTRY_URL=" + setup_.registry_url,
                                            "LAB_INSTANCE=" + std::to_string(instance_)}};
     how.arguments.insert(how.arguments.end(), setup_.command.begin(), setup_.command.end());
     ASSIGN_OR_RETURN(current_, cli::local::launch(how));

@@ -22,6 +22,7 @@ class Program {
         std::vector<std::string> command;
         std::string log_path;
         cli::Common clients;
+        std::string registry_url;
         std::string input_topic;
         std::shared_ptr<load::ProgramRecords> records;
     };

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "cli/schemas/changes.h"
 #include "common/base/check.h"
 
 namespace lab::load {
@@ -41,7 +42,35 @@ base::Result<cli::InputRecord> ProgramRecords::render(uint64_t index) const {
                                   {.key = true, .value = true});
 }
 
-cli::InputRecord ProgramRecords::input(uint64_t index) const {
+base::Status ProgramRecords::register_schema(const cli::Common& clients,
+                                             const std::string& registry_url,
+                                             const std::string& topic) {
+    if (!setup_.schema) return base::ok();
+    cli::RegisteredSchema schema = *setup_.schema;
+    schema.name.subject = topic + "-value";
+    ASSIGN_OR_RETURN(auto client, cli::RegistryClient::connect(clients, registry_url));
+    if (const auto registered = cli::register_schema(client, schema); !registered.ok())
+        return base::invalid("--schema: " + base::message(registered.status()));
+    ASSIGN_OR_RETURN(encoder_, cli::FieldEncoder::open(std::move(client), {"latest", "", ""},
+                                                       "value", topic, "."));
+    for (size_t line = 0; line < setup_.templates.size(); ++line)
+        if (const auto record = input(line); !record.ok())
+            return base::invalid(absl::StrCat(
+                "record ", line + 1, " does not fit --schema: ", base::message(record.status()),
+                "\nGive records that do, with --records."));
+    return base::ok();
+}
+
+base::Result<cli::InputRecord> ProgramRecords::input(uint64_t index) {
+    cli::InputRecord record = plain_input(index);
+    const std::lock_guard lock(mutex_);
+    if (encoder_ && record.value) {
+        ASSIGN_OR_RETURN(record.value, encoder_->encode(*record.value, std::nullopt));
+    }
+    return record;
+}
+
+cli::InputRecord ProgramRecords::plain_input(uint64_t index) const {
     auto record = render(index);
     CHECK(record.ok()) << record.status();
     if (record->partition) return *std::move(record);
@@ -56,7 +85,7 @@ cli::InputRecord ProgramRecords::input(uint64_t index) const {
 int32_t ProgramRecords::add_input() {
     const std::lock_guard lock(mutex_);
     const uint64_t index = seen_.inputs.size();
-    const cli::InputRecord record = input(index);
+    const cli::InputRecord record = plain_input(index);
     seen_.inputs.push_back(
         {.id = setup_.match.id_of(record).value_or(""), .partition = record.partition.value_or(0)});
     indexes_.emplace(seen_.inputs.back().id, index);

@@ -10,6 +10,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "cli/lab/checker/output_checks.h"
 #include "cli/lab/load/record_match.h"
+#include "cli/schemas/record_codec.h"
 
 namespace lab::load {
 
@@ -22,6 +23,7 @@ class ProgramRecords {
         /// Lines as of `moldau produce --input json`, which are used in turn. Empty: the default
         /// record.
         std::vector<std::string> templates{};
+        std::optional<cli::RegisteredSchema> schema{};  // of the values
         std::string output_topic{};
         int32_t partitions = 1;  // of each topic
     };
@@ -40,8 +42,12 @@ class ProgramRecords {
     explicit ProgramRecords(Setup setup) : setup_(std::move(setup)) {}
 
     const Setup& setup() const { return setup_; }
-    /// Its partition is set, and is the one that Java's producer would choose for its key.
-    cli::InputRecord input(uint64_t index) const;
+    /// If there is a schema, registers it for the topic's values. Call this before input().
+    /// kInvalidArgument: a template does not fit it.
+    base::Status register_schema(const cli::Common&, const std::string& registry_url,
+                                 const std::string& topic);
+    /// The record as it is sent. It fails if its number does not fit the schema.
+    base::Result<cli::InputRecord> input(uint64_t index);
     /// Registers the next input, and returns its partition.
     int32_t add_input();
     void acknowledge(uint64_t index, base::Offset);
@@ -57,10 +63,13 @@ class ProgramRecords {
 
   private:
     base::Result<cli::InputRecord> render(uint64_t index) const;
+    /// Its partition is set, and is the one that Java's producer would choose for its key.
+    cli::InputRecord plain_input(uint64_t index) const;
     base::Status check_template(size_t line) const;
 
     const Setup setup_;
     mutable std::mutex mutex_;  // guards the members below
+    std::optional<cli::FieldEncoder> encoder_;
     Seen seen_;
     absl::flat_hash_map<std::string, uint64_t> indexes_;  // of the inputs, by id
     std::map<int32_t, uint64_t> newest_processed_;        // by input partition

@@ -61,8 +61,9 @@ bool RdSender::broken() const {
 
 void RdSender::produce(Ticket* ticket, const Partition& to, base::Bytes key, base::Bytes value) {
     if (const auto& program = shared_.options.program) {
-        const auto error =
-            cli::rd_produce(client_, to.topic, program->input(ticket->counter), ticket);
+        const auto record = program->input(ticket->counter);
+        const auto error = record.ok() ? cli::rd_produce(client_, to.topic, *record, ticket)
+                                       : RD_KAFKA_RESP_ERR__VALUE_SERIALIZATION;
         if (error != RD_KAFKA_RESP_ERR_NO_ERROR) finish_send(ticket, Phase::fail, -1, error);
         return;
     }

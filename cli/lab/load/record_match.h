@@ -17,6 +17,7 @@ class RecordMatch {
 
     /// "key", "header trace" or "field order.id".
     std::string text() const;
+    bool reads_value() const { return kind_ == Kind::field; }
     /// Returns nothing if the record lacks that part. A JSON string and a number that read the same
     /// are the same id.
     std::optional<std::string> id_of(const cli::RecordView&) const;

@@ -9,12 +9,13 @@ namespace {
 struct Exposure {
     bool trims = false, ends_program = false, replaces_program = false;
     bool rejects_produce = false;  // with an error that clients don't retry
-    bool disturbs_commit = false;
+    bool disturbs_commit = false, delays_transaction = false, fails_registry = false;
 
     explicit Exposure(std::span<const Instruction> faults) {
         for (const Instruction& fault : faults) {
             trims |= fault.verb == Verb::trim_input;
-            ends_program |= fault.verb == Verb::kill_program || fault.verb == Verb::stop_program;
+            ends_program |= fault.verb == Verb::kill_program || fault.verb == Verb::stop_program ||
+                            fault.verb == Verb::restart_program;
             replaces_program |= fault.verb == Verb::replace_program;
             disturbs_commit |= fault.verb == Verb::expire_sessions;
             if (fault.verb != Verb::aim) continue;
@@ -27,6 +28,9 @@ struct Exposure {
         rejects_produce |= aims_at_produce && rule.action == kafka::FaultRule::Action::fail &&
                            !kafka::retriable(rule.error);
         disturbs_commit |= !aims_at_produce;
+        delays_transaction |=
+            rule.action == kafka::FaultRule::Action::delay && rule.aims_at(kafka::ApiKey::end_txn);
+        fails_registry |= rule.registry_status.has_value();
     }
 };
 
@@ -34,6 +38,9 @@ const char* mistake_of_missing(const Exposure& exposure) {
     if (exposure.trims)
         return "The consumer jumps to the end when its committed offset is gone. Set "
                "auto.offset.reset=earliest.";
+    if (exposure.fails_registry)
+        return "The program skips a record that it can't deserialize, although the record is good "
+               "and only the schema registry has failed. Retry or exit in that case.";
     if (exposure.rejects_produce)
         return "The program ignores delivery errors, and commits its input nonetheless. Check the "
                "result of each send before the commit; flush() alone does not report it.";
@@ -53,6 +60,10 @@ const char* mistake_of_doubled(const Exposure& exposure) {
         return "An instance goes on writing after it has lost its partitions. Write in "
                "transactions, and commit the offsets in them with the consumer's group metadata, "
                "which fences it.";
+    if (exposure.delays_transaction)
+        return "The program does not commit its output and its offsets in one transaction. Or it "
+               "does, and a late commit has ended the next transaction early: keep the request "
+               "timeout as long as transaction.timeout.ms, or use Java's client from 4.0 on.";
     if (exposure.ends_program || exposure.disturbs_commit || exposure.rejects_produce)
         return "The program does not commit its output and its offsets together, so it repeats "
                "work. Commit both in one transaction, or test with --expect at-least-once if "

@@ -148,6 +148,9 @@ class Runner {
                 return cli::alter_configs(client, {queue_configs(load_options())},
                                           "can't configure the share group");
             }));
+        if (settings_.program)
+            RETURN_IF_ERROR(settings_.program->records->register_schema(
+                target_->clients(), local_->registry_url(), topic_));
         run_.setup = setup_of(client);
         ASSIGN_OR_RETURN(const cli::Access access,
                          cli::read_access(target_->clients().command_config));
@@ -159,8 +162,9 @@ class Runner {
 
     base::Status start_cluster() {
         screen_.note("starting " + cli::counted(scenario_.brokers, "broker"));
-        ASSIGN_OR_RETURN(auto cluster, LocalCluster::start(in_folder("cluster"),
-                                                           brokers_for(scenario_, settings_.seed),
+        LocalCluster::Setup setup = brokers_for(scenario_, settings_.seed);
+        setup.registry = settings_.program.has_value();
+        ASSIGN_OR_RETURN(auto cluster, LocalCluster::start(in_folder("cluster"), setup,
                                                            [this] { return interrupted(); }));
         if (settings_.native) native_ = cluster->grpc();
         brokers_ = cluster->spares();
@@ -333,9 +337,9 @@ class Runner {
     }
 
     base::Status start_program(const ProgramSettings& program) {
-        program_ =
-            std::make_unique<Program>(Program::Setup{program.command, in_folder("program.log"),
-                                                     target_->clients(), topic_, program.records});
+        program_ = std::make_unique<Program>(
+            Program::Setup{program.command, in_folder("program.log"), target_->clients(),
+                           local_->registry_url(), topic_, program.records});
         screen_.note("starting the program; its output goes to " + in_folder("program.log"));
         return program_->execute(FaultAction::start_program);
     }

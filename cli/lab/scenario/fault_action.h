@@ -61,12 +61,17 @@ enum class FaultAction : uint8_t {
     start_program,
     kill_program,
     stop_program,
+    restart_program,
     replace_program,  // frozen, while another instance takes over
     resume_program,
     expire_sessions,  // its members are removed from their groups
     trim_input,       // all input so far is deleted
 };
 
+constexpr bool needs_disk_shim(FaultAction action) {
+    return (action >= FaultAction::slow_disk && action <= FaultAction::lose_power) ||
+           action == FaultAction::fill_metadata;
+}
 constexpr bool acts_on_program(FaultAction action) { return action >= FaultAction::start_program; }
 
 /// Kinds of damage to the files of a broker that is down.
@@ -82,7 +87,7 @@ enum class Damage : uint8_t {
 };
 
 /// Indexed by FaultAction. Used as in "kill broker 2", and in a scenario's "with kill: COMMAND".
-inline constexpr std::array<std::string_view, 55> action_names{
+inline constexpr std::array<std::string_view, 56> action_names{
     "start",
     "stop",
     "kill",
@@ -134,6 +139,7 @@ inline constexpr std::array<std::string_view, 55> action_names{
     "start-program",
     "kill-program",
     "stop-program",
+    "restart-program",
     "replace-program",
     "resume-program",
     "expire-sessions",

@@ -8,9 +8,10 @@ extern const std::string_view leader_killed_lab, controller_killed_lab, rolling_
     zone_outage_lab, scale_up_lab, scale_down_lab, broker_gone_for_good_lab, cluster_lost_lab,
     follower_disk_hangs_lab, leader_disk_hangs_lab, controller_disk_hangs_lab,
     leader_cut_from_followers_lab, planned_moves_lab, process_frozen_lab, machine_frozen_lab,
-    overloaded_lab, slow_dns_lab, bucket_down_lab, all_disks_lost_lab, program_lab;
+    overloaded_lab, slow_dns_lab, bucket_down_lab, all_disks_lost_lab, program_lab, registry_lab;
 
 ReadyScenario program_scenario() { return {"program", program_lab}; }
+std::string_view registry_faults() { return registry_lab; }
 
 const std::vector<ReadyScenario>& ready_scenarios() {
     static const std::vector<ReadyScenario> all{

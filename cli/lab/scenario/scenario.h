@@ -62,8 +62,9 @@ enum class Verb : uint8_t {
     disconnect_bucket,
     misconfigure,  // restarted with `option`
     aim,           // arms the kafka::FaultRule in `option`
-    kill_program,  // this and the next four act on the program of `moldau lab test`
+    kill_program,  // this and the next five act on the program of `moldau lab test`
     stop_program,
+    restart_program,
     replace_program,
     expire_sessions,
     trim_input,
@@ -224,6 +225,8 @@ struct ReadyScenario {
 const std::vector<ReadyScenario>& ready_scenarios();
 /// The default of `moldau lab test`.
 ReadyScenario program_scenario();
+/// Its continuation for an input with a schema.
+std::string_view registry_faults();
 
 /// Evaluates the scenario's expectations against the run. The promises that always hold (no loss,
 /// no other anomaly) are checked separately, and need no line.

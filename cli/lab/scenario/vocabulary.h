@@ -96,6 +96,7 @@ inline constexpr std::array verbs{
     VerbInfo{"aim", Verb::aim, FaultAction::aim},
     VerbInfo{"kill program", Verb::kill_program, FaultAction::kill_program},
     VerbInfo{"stop program", Verb::stop_program, FaultAction::stop_program},
+    VerbInfo{"restart program", Verb::restart_program, FaultAction::restart_program},
     VerbInfo{"replace program", Verb::replace_program, FaultAction::replace_program},
     VerbInfo{"expire sessions", Verb::expire_sessions, FaultAction::expire_sessions},
     VerbInfo{"trim input", Verb::trim_input, FaultAction::trim_input},

@@ -75,6 +75,20 @@ def test_a_second_failover_and_an_outage():
         assert cluster.leader("orders") == -1
 
 
+def test_disk_faults_need_to_be_enabled():
+    with Cluster(brokers=1) as cluster, pytest.raises(ClusterError, match="without disk faults"):
+        cluster.lose_power(0)
+    with Cluster(brokers=1, disk_faults=True) as cluster:
+        for inject, fault in ((cluster.slow_disk, "slow"), (cluster.fill_disk, "full"), (cluster.fail_disk, "failed")):
+            inject(0)
+            assert cluster.status()[0]["disk_fault"] == fault
+        cluster.heal()
+        for end in (cluster.stop, cluster.lose_power, cluster.lose_disk):
+            end(0)
+            assert cluster.status()[0]["state"] == "stopped"
+            cluster.start(0)
+
+
 def test_an_aimed_fault_must_hit():
     with Cluster(brokers=1) as cluster:
         port = int(cluster.bootstrap_servers.split(":")[1])

@@ -5,7 +5,7 @@ import sys
 import pytest
 
 from tests.harness.command import OK, USAGE
-from tests.support.lab_program import BROKEN, EXAMPLES, faults_with, lab_test
+from tests.support.lab_program import BROKEN, EXAMPLES, REGISTRY_FAULT, WITH_SCHEMA, faults_with, lab_test, usual_faults
 
 SHORT = "wait until processed\naim close after Produce topic={output}\nheal\nwait until processed\n"
 SOUND = (sys.executable, EXAMPLES / "billing.py")
@@ -32,6 +32,20 @@ def test_a_faulty_program_gets_its_likely_mistakes(tmp_path):
         assert "auto.offset.reset=earliest" in (tmp_path / "report" / name).read_text(encoding="utf-8")
 
 
+def test_a_late_commit_tears_the_next_transaction_of_an_impatient_client(tmp_path):
+    result, report = lab_test(tmp_path, (*SOUND, "socket.timeout.ms=2000"), scenario=usual_faults("A commit is so"))
+    assert result.code == BROKEN, result
+    assert "late commit" in faults_with(report, "doubled")["aim delay 7s before EndTxn,OffsetCommit"]
+
+
+@pytest.mark.parametrize("mistakes", [[], ["--skip-bad-orders"]], ids=["sound", "faulty"])
+def test_a_failing_registry_makes_no_order_bad(tmp_path, mistakes):
+    result, report = lab_test(tmp_path, (sys.executable, EXAMPLES / "schema_billing.py", *mistakes), *WITH_SCHEMA,
+                              scenario=usual_faults("The schema registry").replace("10s", "2s"))
+    assert result.code == (BROKEN if mistakes else OK), result
+    assert ("schema registry has failed" in faults_with(report, "missing").get(REGISTRY_FAULT, "")) == bool(mistakes)
+
+
 def test_at_least_once_allows_duplicates_of_records_that_a_field_matches(tmp_path):
     records = tmp_path / "orders.json"
     records.write_text('\ufeff{"key": "eve", "value": {"order": {"id": "o-{n}"}}}\r\n', encoding="utf-8")
@@ -46,7 +60,8 @@ def test_at_least_once_allows_duplicates_of_records_that_a_field_matches(tmp_pat
     (SOUND, ["--match", "header:trace"], "wait until processed, at most 8s\n", "has the header trace of an input"),
     (SOUND, [], "aim hold before ShareFetch\nwait until it shows, at most 1s\n", "had no effect"),
     (SOUND, ["--match", "value"], None, "none of key, header:NAME"),
-    (SOUND, [], "transactions\nload 1s\n", "can't have `transactions`")], ids=range(5))
+    (SOUND, [*WITH_SCHEMA, "--match", "field:id"], None, "reads only JSON"),
+    (SOUND, [], "transactions\nload 1s\n", "can't have `transactions`")], ids=range(6))
 def test_a_run_that_proves_nothing_is_inconclusive(tmp_path, program, options, scenario, message):
     result, _ = lab_test(tmp_path, program, *options, scenario=scenario)
     assert result.code == USAGE and message in result.err, result

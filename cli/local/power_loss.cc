@@ -1,4 +1,4 @@
-#include "cli/lab/shims/power_loss.h"
+#include "cli/local/power_loss.h"
 
 #include <sys/stat.h>
 
@@ -11,7 +11,7 @@
 #include <sstream>
 #include <vector>
 
-namespace lab {
+namespace cli::local {
 namespace {
 
 namespace fs = std::filesystem;
@@ -199,11 +199,4 @@ base::Status note_all_safe(const std::string& notes_path, const std::string& dir
     return out ? base::ok() : base::internal("can't write " + notes_path);
 }
 
-uint64_t count_disk_faults(const std::string& notes_path) {
-    std::ifstream in(notes_path);
-    uint64_t out = 0;
-    for (std::string line; std::getline(in, line);) out += line.starts_with("F ") ? 1 : 0;
-    return out;
-}
-
-}  // namespace lab
+}  // namespace cli::local

@@ -4,7 +4,7 @@
 
 #include "common/base/status.h"
 
-namespace lab {
+namespace cli::local {
 
 /// The folder in a data directory where disk_shim.cc keeps removed files.
 inline constexpr const char* kept_folder = ".kept";
@@ -26,7 +26,4 @@ base::Result<PowerLoss> lose_power(const std::string& notes_path, const std::str
 /// Marks all current files as durable.
 base::Status note_all_safe(const std::string& notes_path, const std::string& directory);
 
-/// The number of injected faults so far: slow or failed syncs, and writes that found no space.
-uint64_t count_disk_faults(const std::string& notes_path);
-
-}  // namespace lab
+}  // namespace cli::local
