@@ -10,7 +10,7 @@ from tests.cluster.bucket.stores import install_s3proxy
 from tests.conformance import suite
 from tests.deploy import manifests
 from tests.harness.apache_kafka import install_kafka
-from tests.programs import avro_library, flink, java, supervisor
+from tests.programs import avro_library, example_tests, flink, java, supervisor
 from tests.runner.pool import PROGRESS_SECONDS
 from tests.support import python_client, registries
 from tests.twin.libraries import LIBRARIES
@@ -19,7 +19,8 @@ INSTALLERS: dict[str, dict[str, Callable[[], object]]] = {
     "clients": {name: client.install for name, client in CLIENTS.items()},  # type: ignore[attr-defined]
     "cli": {"Apache Kafka": install_kafka, "confluent-kafka": LIBRARIES["librdkafka"].install,
             "the Python client's dependencies": python_client.install_dependencies, "S3Proxy": install_s3proxy},
-    "programs": {"Streams and Connect": supervisor.install, "Flink": flink.install, "Avro": avro_library.install},
+    "programs": {"Streams and Connect": supervisor.install, "Flink": flink.install, "Avro": avro_library.install,
+                 **{f"the example for {name}": install for name, install in example_tests.INSTALLERS.items()}},
     "conformance": {"Kafka's tests": suite.install},
     "twin": {name: library.install for name, library in LIBRARIES.items()},
     "deploy": {"kubectl and helm": manifests.install_tools, "the manifests' schemas": manifests.install_programs,
