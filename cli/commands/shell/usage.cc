@@ -61,7 +61,7 @@ bool reads_from_position(const help::Command& command) {
     return from != nullptr && from->value == "POSITION";
 }
 
-/// What to write for an option of other tools that is no option here; empty if there is nothing.
+/// A hint for an option of other Kafka tools that this command lacks; empty if there is none.
 std::string instead_of_option(const help::Command& command, const std::string& name) {
     if (name == "--tail" && reads_from_position(command))
         return "for the last 10 messages of each partition, write --from -10";

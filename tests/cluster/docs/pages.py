@@ -187,7 +187,7 @@ def cluster(*options):
 
 
 def as_typed(page):
-    """The steps of a page. They follow the start of a cluster with the defaults only if the page asks for one."""
+    """The steps of a page. They follow the start of a cluster with the defaults only if the page needs one."""
     needs_cluster = NEEDS_CLUSTER.search((ROOT / page).read_text(encoding="utf-8"))
     start = given(f"moldau local start --detach --timeout {TIMEOUT_SECONDS}") if needs_cluster else []
     return [*start, *steps_of(page)]
