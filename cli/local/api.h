@@ -24,8 +24,8 @@ class Api {
     /// Kills the commands that still run.
     ~Api();
 
-    /// Fails while a command runs. Whoever collects this process's children needs this lock, or
-    /// else could take a command's exit code.
+    /// Fails while a command runs. Collecting this process's children without this lock could take
+    /// a command's exit code.
     std::unique_lock<std::shared_mutex> try_lock_children() {
         return {children_mutex_, std::try_to_lock};
     }

@@ -11,7 +11,7 @@
 //   R FROM TO       renamed; if TO existed, an earlier "K LINK TO" allows restoring it
 //   U PATH          removed; restorable in the same way
 //   F INODE         an injected fault: a slow or failed sync, or a write without space
-//   I               written by whoever injects a fault, so that its hits can be told apart
+//   I               a new fault was injected; the lab writes this line
 // DISK_SHIM_KEPT names a folder on that file system for removed and replaced files.
 // DISK_SHIM_FAULT names an optional file with the current fault: "slow MILLISECONDS" or "fail" for
 // syncs; "slow MILLISECONDS writes" for pwritev() too; "full": no file in a folder called "store"
