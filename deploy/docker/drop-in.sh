@@ -17,7 +17,10 @@ install -D -m 755 -t "$root/usr/lib/moldau" "$scripts"/*.sh
 link usr/bin /bin
 link bash /usr/bin/sh
 link /usr/lib/moldau/nc.sh /usr/bin/nc
-link /usr/lib/moldau/run.sh /etc/{kafka,confluent}/docker/run /opt/bitnami/scripts/kafka/run.sh
+link /usr/lib/moldau/run.sh /etc/{kafka,confluent}/docker/run /etc/confluent/docker/launch \
+    /opt/bitnami/scripts/kafka/run.sh
+link /usr/lib/moldau/configure.sh /etc/confluent/docker/configure /usr/bin/zookeeper-server-start
+: >"$root/etc/confluent/docker/bash-config"
 link /usr/lib/moldau/kafka-tool.sh /usr/bin/cub \
     /usr/bin/kafka-{topics,broker-api-versions,cluster,metadata-quorum,acls,configs,consumer-groups}{,.sh} \
     /usr/bin/kafka-{console-producer,console-consumer,share-groups,server-start,storage}{,.sh}

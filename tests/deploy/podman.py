@@ -85,6 +85,15 @@ class Podman:
                 if process.poll() is None:
                     self.inside("sh", "-c", 'kill -KILL "$0"', pid_file.read_text(encoding="ascii").strip())
 
+    def testcontainers(self, home, *program, **variables):
+        """Runs a program that uses Testcontainers. The real ~/.testcontainers.properties could select another host."""
+        socket = home / "podman.sock"
+        with self.service(socket):
+            return self.inside(*program, HOME=str(home), DOCKER_HOST=f"unix://{socket}",
+                               TESTCONTAINERS_RYUK_DISABLED="true", TESTCONTAINERS_CHECKS_DISABLE="true",
+                               TESTCONTAINERS_HOST_OVERRIDE="127.0.0.1", TESTCONTAINERS_CONNECTION_MODE="docker_host",
+                               **variables)
+
     def call(self, function, *arguments):
         """The same for a function, whose sockets are then in that network."""
         libc = ctypes.CDLL(None, use_errno=True)

@@ -3,6 +3,7 @@
 import contextlib
 import json
 import signal
+import urllib.error
 import urllib.request
 
 import pytest
@@ -81,6 +82,34 @@ def test_signals_reach_the_broker(podman):
     state, = json.loads(podman("inspect", "alone"))
     assert state["State"]["ExitCode"] == 0
     podman("rm", "-v", "alone")
+
+
+def fault_api(command=None):
+    """The response of the test cluster's API, or None while it does not listen."""
+    try:
+        with urllib.request.urlopen("http://localhost:9091", command and command.encode(), timeout=60) as response:
+            return response.read()
+    except urllib.error.HTTPError as error:
+        pytest.fail(f"{command}: {error.read()}")
+    except OSError:
+        return None
+
+
+def test_one_container_is_a_test_cluster(podman):
+    """It precedes the tests of compose.yaml, which publishes the same ports."""
+    podman("run", "-d", "--name=cluster", "-p", "127.0.0.1:9091-9094:9091-9094", "moldau", "test-cluster")
+    try:
+        wait_until(lambda: podman.call(fault_api), "the API listens")
+        podman.inside("sh", "-c", f'echo hello | "$0" produce orders -b {BOOTSTRAP}', BINARY)
+        for command in ("lose-power 0", "start 0", "wait isr", "kill 1"):
+            assert podman.call(fault_api, command) is not None
+        assert [broker["state"] for broker in json.loads(podman.call(fault_api))] == ["running", "stopped", "running"]
+        assert moldau(podman, "consume", "orders", "--exit") == "hello\n"
+        assert podman.call(fault_api, "start 1") is not None
+        podman("stop", "--time", 60, "cluster")
+        assert podman("inspect", "--format={{.State.ExitCode}}", "cluster") == "0\n"
+    finally:
+        podman("rm", "-f", "--time=0", "cluster")
 
 
 def test_clients_of_this_machine_reach_all_three(podman, compose):

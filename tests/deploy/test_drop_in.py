@@ -133,11 +133,18 @@ def test_a_bad_setup_is_refused_with_the_line_that_fixes_it(podman: Podman, tmp_
 def test_testcontainers_starts_the_image(podman: Podman, tmp_path: pathlib.Path) -> None:
     build = BUILD / "testcontainers"
     from_registry(install_testcontainers)
-    socket = tmp_path / "podman.sock"
-    with podman.service(socket):
-        # With the real home directory, ~/.testcontainers.properties could select another Docker host.
-        program = java.command("RoundTrip", "localhost/moldau:latest", jvm=[*java.JVM, f"-Duser.home={tmp_path}"],
-                               build=build)
-        output = podman.inside(*program, DOCKER_HOST=f"unix://{socket}", TESTCONTAINERS_RYUK_DISABLED="true",
-                               TESTCONTAINERS_CHECKS_DISABLE="true", TESTCONTAINERS_HOST_OVERRIDE="127.0.0.1")
-    assert output.split() == ["apache", "confluent"]
+    program = java.command("RoundTrip", "localhost/moldau:latest", jvm=[*java.JVM, f"-Duser.home={tmp_path}"],
+                           build=build)
+    assert podman.testcontainers(tmp_path, *program).split() == ["apache", "confluent"]
+
+
+def test_confluents_steps_as_other_testcontainers_run_them(podman: Podman, tmp_path: pathlib.Path) -> None:
+    """tests/artifacts/test_image.py runs the modules for Go, Python and Node themselves."""
+    script = tmp_path / "start.sh"
+    script.write_text("set -e; cd /etc/confluent/docker; zookeeper-server-start; . ./bash-config; ./configure; "
+                      "./launch", encoding="ascii")
+    script.chmod(0o755)
+    with broker(podman, {"KAFKA_BROKER_ID": 1}, [f"{script}:/testcontainers_start.sh"],
+                '--entrypoint=["sh", "/testcontainers_start.sh"]'):
+        wait_until(lambda: "[KafkaServer id=1] started" in podman("logs", "kafka"), "it logs Kafka's line")
+        shell(podman, "nc -z localhost 2181")
