@@ -25,7 +25,8 @@ std::string own_name() {
     std::error_code error;
     const fs::path self = fs::read_symlink("/proc/self/exe", error);
     const fs::path near = fs::proximate(self, error);
-    if (error || near.empty() || *near.begin() == "..") return shell_quoted(self);
+    if (error || near.empty() || *near.begin() == ".." || near == self.relative_path())
+        return shell_quoted(self);
     return shell_quoted(near.has_parent_path() ? near : "." / near);
 }
 

@@ -57,11 +57,11 @@ class OutputChecks {
     }
 
     void find_doubled(bool is_allowed) {
-        for (const std::vector<size_t>& copies : copies_)
-            for (size_t i = 1; i < copies.size(); ++i) {
-                ++report_.duplicates;
-                if (!is_allowed) add(OutputAnomaly::doubled, copies[i]);
-            }
+        for (const std::vector<size_t>& copies : copies_) {
+            if (copies.size() < 2) continue;
+            ++report_.duplicates;
+            if (!is_allowed) add(OutputAnomaly::doubled, copies[1]);
+        }
     }
 
     void find_late() {

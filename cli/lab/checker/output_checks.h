@@ -36,7 +36,7 @@ enum class OutputAnomaly : uint8_t { missing, doubled, out_of_order };
 struct OutputFinding {
     OutputAnomaly anomaly = OutputAnomaly::missing;
     size_t input = 0;
-    std::optional<size_t> output{};  // the surplus or late record
+    std::optional<size_t> output{};  // the second copy, or the late record
     int64_t at_ns = 0;               // when the output first showed the anomaly
 
     bool operator==(const OutputFinding&) const = default;
@@ -47,7 +47,7 @@ struct OutputReport {
     /// Inputs without a verdict: those before the first that the program has processed in their
     /// partition, those that were trimmed before it got to them, and those after its last.
     uint64_t before_start = 0, trimmed = 0, unprocessed = 0;
-    uint64_t duplicates = 0;  // surplus outputs, even if the rules allow them
+    uint64_t duplicates = 0;  // inputs with several outputs, even if the rules allow them
     std::vector<OutputFinding> findings;
 };
 

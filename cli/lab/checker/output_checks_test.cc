@@ -72,6 +72,12 @@ TEST_F(OutputChecksTest, AReplayIsDoubledButInOrder) {
     EXPECT_EQ(allowed.duplicates, 1U);
 }
 
+TEST_F(OutputChecksTest, ARecordWithThreeCopiesCountsOnce) {
+    write({0, 1, 1, 1, 2, 3, 4, 5});
+    EXPECT_THAT(check().findings, ElementsAre(OutputFinding{doubled, 1, 2, 2}));
+    EXPECT_EQ(check().duplicates, 1U);
+}
+
 TEST_F(OutputChecksTest, ARecordThatWasOvertakenIsOutOfOrder) {
     write({0, 2, 3, 1, 4, 5});
     EXPECT_THAT(check().findings, ElementsAre(OutputFinding{out_of_order, 1, 3, 3}));

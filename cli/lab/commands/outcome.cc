@@ -45,7 +45,9 @@ void print_program_details(const ProgramRun& program) {
 /// `directory` is empty if the report could not be written.
 void print_outcome(const Finished& finished, const std::string& directory) {
     const Run& run = finished.run;
-    std::printf("%s\n", headline(run).c_str());
+    // The error message repeats it with its further lines.
+    const std::string verdict = headline(run);
+    std::printf("%s\n", verdict.substr(0, verdict.find('\n')).c_str());
     if (has_program(run)) print_program_details(run.program);
     else print_cluster_details(run);
     std::error_code error;

@@ -156,7 +156,7 @@ base::Status Program::send(base::Function<base::Status(cli::KafkaClient&)> reque
 std::string Program::log_tail() const {
     constexpr size_t lines = 15;
     const std::string tail = cli::local::tail_of(setup_.log_path, 0, lines);
-    return tail.empty() ? "" : ". Its last lines:" + cli::displayable_lines(tail);
+    return tail.empty() ? "" : "\nIts last lines:" + cli::displayable_lines(tail);
 }
 
 }  // namespace lab

@@ -121,6 +121,7 @@ void ProgramRecords::add_output(const cli::RecordView& record, int64_t now_ns) {
     }
     seen_.outputs.push_back({*index, record.partition, record.offset, now_ns});
     uint64_t& newest = newest_processed_[seen_.inputs[*index].partition];
+    if (*index > newest) ++advances_;
     newest = std::max(newest, *index);
 }
 
@@ -139,7 +140,7 @@ bool ProgramRecords::has_processed(uint64_t inputs) const {
 
 ProgramRecords::Progress ProgramRecords::progress() const {
     const std::lock_guard lock(mutex_);
-    return {seen_.inputs.size(), seen_.outputs.size(), unmatched_, first_unmatched_};
+    return {seen_.inputs.size(), seen_.outputs.size(), advances_, unmatched_, first_unmatched_};
 }
 
 ProgramRecords::Seen ProgramRecords::seen() const {

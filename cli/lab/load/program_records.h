@@ -33,6 +33,7 @@ class ProgramRecords {
     };
     struct Progress {
         uint64_t inputs = 0, outputs = 0;
+        uint64_t advances = 0;   // outputs of an input that was the newest of its partition so far
         uint64_t unmatched = 0;  // outputs without the id of an input
         std::string first_unmatched{};
     };
@@ -74,7 +75,7 @@ class ProgramRecords {
     absl::flat_hash_map<std::string, uint64_t> indexes_;  // of the inputs, by id
     std::map<int32_t, uint64_t> newest_processed_;        // by input partition
     std::vector<base::Offset> starts_;                    // after the last trim
-    uint64_t unmatched_ = 0;
+    uint64_t advances_ = 0, unmatched_ = 0;
     std::string first_unmatched_;
 };
 

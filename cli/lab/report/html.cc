@@ -1,5 +1,8 @@
 #include "cli/lab/report/html.h"
 
+#include <utility>
+
+#include "absl/strings/str_split.h"
 #include "common/base/check.h"
 #include "common/base/utf8.h"
 
@@ -17,6 +20,15 @@ Html escaped(std::string_view text) {
             out.markup += "\xef\xbf\xbd";
         else out.markup += c;
     }
+    return out;
+}
+
+Html with_code(const std::string& text) {
+    Html out;
+    bool is_code = false;
+    const std::vector<std::string> parts = absl::StrSplit(text, '`');
+    for (const std::string& part : parts)
+        out += std::exchange(is_code, !is_code) ? html("<code>{}</code>", part) : escaped(part);
     return out;
 }
 

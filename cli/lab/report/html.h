@@ -24,6 +24,9 @@ struct Html {
 /// characters, which XML can't represent, become U+FFFD.
 Html escaped(std::string_view text);
 
+/// The same, with the parts between backticks as code.
+Html with_code(const std::string& text);
+
 inline const Html& as_html(const Html& markup) { return markup; }
 inline Html as_html(std::string_view text) { return escaped(text); }
 template <std::integral Number>

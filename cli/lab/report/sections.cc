@@ -146,11 +146,12 @@ Html client_row(const ClientRun& one) {
 
 Html violation_row(const Violation& one) {
     return html(
-        "<tr><td><strong>{}</strong><br><span class=\"muted\">{}</span></td><td>{}</td>"
-        "<td class=\"number\">{}</td><td>{}</td><td class=\"number\">{}</td><td>{}</td>"
+        "<tr><td><strong>{}</strong><br><span class=\"muted\">{}</span></td>"
+        "<td class=\"whole\">{}</td><td class=\"number\">{}</td><td>{}</td>"
+        "<td class=\"number\">{}</td><td>{}</td>"
         "</tr>\n",
         one.anomaly, one.meaning, one.partition, one.offset < 0 ? "–" : std::to_string(one.offset),
-        one.record, time_text(one.at), one.detail);
+        one.record, time_text(one.at), with_code(one.detail));
 }
 
 /// Collapses a long list.
@@ -181,7 +182,7 @@ Html finding_card(const ProgramRun& program, const ProgramFinding& one) {
     return html(
         "<article class=\"panel\">\n<h3>{}</h3>\n<p><strong>Likely mistake:</strong> {}</p>\n"
         "<p class=\"muted\">First seen after {}: {}.</p>\n{}</article>\n",
-        finding_text(one), one.likely_mistake, time_text(one.at),
+        with_code(finding_text(one)), one.likely_mistake, time_text(one.at),
         finding_records_text(program, one, shown_records),
         one.records.size() > shown_records
             ? folded(one.records.size(), "records", html("<p>{}</p>\n", all))
@@ -219,13 +220,17 @@ Html program_section(const Run& run) {
 Html verdict_section(const Run& run) {
     const std::string_view css_class = verdict_class(run.verdict);
     const Html numbers = has_program(run) ? program_numbers(run.program) : cluster_numbers(run);
+    const std::string verdict = headline(run);
+    const size_t end = verdict.find('\n');
     return html(
         "<header>\n<p class=\"brand\">Moldau <span>failover lab</span></p>\n"
         "<p class=\"muted\">{}, {}</p>\n</header>\n"
         "<section class=\"verdict panel {}\">\n<span class=\"badge {}\">{}</span>\n"
-        "<h1>{}</h1>\n{}<dl class=\"figures\">\n{}</dl>\n</section>\n",
+        "<h1>{}</h1>\n{}{}<dl class=\"figures\">\n{}</dl>\n</section>\n",
         run.scenario, start_time_text(run.began), css_class, css_class, verdict_text(run.verdict),
-        headline(run), loss_causes(run), numbers);
+        verdict.substr(0, end),
+        end == std::string::npos ? Html{} : html("<pre>{}</pre>\n", verdict.substr(end + 1)),
+        loss_causes(run), numbers);
 }
 
 Html summary_section(const Run& run) {

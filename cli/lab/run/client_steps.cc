@@ -1,4 +1,5 @@
 // The part of Conductor that aims faults at requests, and drives the program of `moldau lab test`.
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
@@ -39,12 +40,14 @@ base::Status Conductor::supervise_program() {
 
 base::Status Conductor::wait_until_processed(uint64_t inputs, double seconds) {
     const load::ProgramRecords& records = program_->records();
-    uint64_t outputs = records.progress().outputs;
-    double progress_at = recorder_.now();
+    const auto before = records.progress();
+    uint64_t outputs = before.outputs, advances = before.advances;
+    double progress_at = recorder_.now(), advanced_at = -hang_seconds;
     const auto is_processed = [&] { return records.has_processed(inputs); };
     const auto is_processed_or_hangs = [&] {
-        if (const uint64_t now = records.progress().outputs; std::exchange(outputs, now) != now)
-            progress_at = recorder_.now();
+        const auto now = records.progress();
+        if (std::exchange(outputs, now.outputs) != now.outputs) progress_at = recorder_.now();
+        if (std::exchange(advances, now.advances) != now.advances) advanced_at = recorder_.now();
         return is_processed() ||
                (program_->has_started() && recorder_.now() - progress_at > hang_seconds);
     };
@@ -53,6 +56,8 @@ base::Status Conductor::wait_until_processed(uint64_t inputs, double seconds) {
     if (!waited.ok() && !absl::IsDeadlineExceeded(waited)) return waited;
     if (is_processed()) return base::ok();
     if (outputs == 0) return explain_silent_program(seconds);
+    if (recorder_.now() - advanced_at < hang_seconds)
+        return explain_slow_program(static_cast<double>(advances - before.advances) / seconds);
     if (const double silent = recorder_.now() - progress_at; silent > hang_seconds) {
         steps_.back().detail = absl::StrCat("the program wrote nothing for ", std::lround(silent),
                                             " s; it was restarted");
@@ -62,6 +67,14 @@ base::Status Conductor::wait_until_processed(uint64_t inputs, double seconds) {
     }
     if (!absl::IsDeadlineExceeded(waited)) return waited;
     return absl::DeadlineExceededError(base::message(waited) + program_->log_tail());
+}
+
+base::Status Conductor::explain_slow_program(double records_per_second) const {
+    // At half its speed a program works off a backlog as quickly as that has grown.
+    const int64_t rate = std::max<int64_t>(1, std::lround(records_per_second / 2));
+    return base::precondition(absl::StrCat(
+        "the program is too slow for its input. It processes ", std::lround(records_per_second),
+        " records a second, and gets ", scenario_.rate, "\nSend fewer, with --rate ", rate));
 }
 
 base::Status Conductor::explain_silent_program(double seconds) const {

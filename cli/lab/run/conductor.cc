@@ -18,6 +18,10 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+/// A program's outputs arrive in any order across partitions. The last ones must not be blamed on
+/// the next fault.
+constexpr double straggler_seconds = 0.5;
+
 }  // namespace
 
 Conductor::Conductor(const Scenario& scenario, Target& target,
@@ -146,7 +150,9 @@ base::Status Conductor::dispatch(const Instruction& line) {
         case Verb::wait_balanced:
             return wait_until_balanced(line.seconds);
         case Verb::wait_processed:
-            return wait_until_processed(program_->records().progress().inputs + 1, line.seconds);
+            RETURN_IF_ERROR(
+                wait_until_processed(program_->records().progress().inputs + 1, line.seconds));
+            return wait(straggler_seconds);
         default:
             if (line.verb == Verb::aim || needs_program(line.verb)) return inject_at_clients(line);
             return changes_brokers(line.verb) ? resize(line) : inject(line);

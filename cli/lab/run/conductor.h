@@ -132,6 +132,7 @@ class Conductor {
     /// Waits until the program has processed that many inputs, and restarts it once if it hangs.
     base::Status wait_until_processed(uint64_t inputs, double seconds);
     base::Status explain_silent_program(double seconds) const;
+    base::Status explain_slow_program(double records_per_second) const;
 
     // In resizing.cc.
     base::Status resize(const Instruction&);

@@ -67,6 +67,13 @@ def test_a_run_that_proves_nothing_is_inconclusive(tmp_path, program, options, s
     assert result.code == USAGE and message in result.err, result
 
 
+def test_a_slow_program_is_not_called_stuck(tmp_path):
+    slow = "import time\n" + FAULTY[1].read_text(encoding="utf-8") + "    time.sleep(0.1)\n"
+    result, _ = lab_test(tmp_path, (sys.executable, "-c", slow),
+                         scenario="wait until processed\nload 2s\nwait until processed, at most 3s\n")
+    assert result.code == USAGE and "Send fewer, with --rate" in result.err, result
+
+
 def test_records_need_a_number(tmp_path):
     (tmp_path / "orders.json").write_text('{"key": "{n}", "value": 1}\n{"key": "same", "value": 2}\n', encoding="utf-8")
     result, _ = lab_test(tmp_path, SOUND, "--records", tmp_path / "orders.json")
