@@ -18,7 +18,6 @@ constexpr size_t kMaxScannedBytes = 32 << 20;
 constexpr size_t kMaxKeptBytes = 2 << 20;
 constexpr base::InstantMs kScanTimeoutMs = 1000;
 constexpr int32_t kScanFetchBytes = 1 << 20;
-constexpr size_t kMaxDecompressedBytes = 64 << 20;  // of one batch
 
 using FetchedPartition = kafka::FetchResponse::PartitionData;
 using AbortedTransaction = kafka::FetchResponse::AbortedTransaction;
@@ -73,7 +72,8 @@ base::Status scan_batch(const kafka::BatchView& batch, ScanRange& range, Scan& s
     if (!codec) return base::data_loss("a batch has an unknown compression type");
     kafka::Decompressed plain;
     if (*codec != kafka::Codec::none) {
-        ASSIGN_OR_RETURN(plain, kafka::decompress(*codec, batch.records(), kMaxDecompressedBytes));
+        ASSIGN_OR_RETURN(plain,
+                         kafka::decompress(*codec, batch.records(), kafka::max_decompressed_bytes));
     }
     const base::View records = *codec == kafka::Codec::none ? batch.records() : plain.bytes();
     kafka::RecordReader reader(batch, records);

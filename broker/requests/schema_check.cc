@@ -62,8 +62,7 @@ void SchemaCheck::visit_all(const kafka::BatchBytes& bytes) {
     base::View records = bytes.records().whole(copy);
     kafka::Decompressed decompressed;
     if (const auto codec = batch.codec(); codec && batch.compressed()) {
-        auto result =
-            kafka::decompress(*codec, records, kafka::BatchRules().decompressed_max_bytes);
+        auto result = kafka::decompress(*codec, records, kafka::max_decompressed_bytes);
         CHECK(result.ok()) << "a validated batch decompresses";
         decompressed = *std::move(result);
         records = decompressed.bytes();

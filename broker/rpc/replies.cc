@@ -22,9 +22,6 @@ namespace v1 = moldau::broker::v1;
 using kafka::ErrorCode;
 using AbortedTransaction = kafka::FetchResponse::AbortedTransaction;
 
-// Of one batch; as large as one that may be produced.
-constexpr size_t kMostDecompressedBytes = size_t{64} << 20;
-
 template <class Reply>
 void put_common(Reply& out, const kafka::Error& error, base::Offset log_start,
                 base::BrokerId leader, base::LeaderEpoch epoch) {
@@ -222,15 +219,15 @@ RenderRoom RenderRoom::first(const FetchAsk& ask, const std::vector<storage::Fil
 
 RenderRoom RenderRoom::for_records(size_t batch_bytes, size_t max_reply_bytes) {
     constexpr size_t min_bytes = 64 << 10;
-    return {.batch = std::clamp(batch_bytes, min_bytes, kMostDecompressedBytes),
+    return {.batch = std::clamp(batch_bytes, min_bytes, kafka::max_decompressed_bytes),
             .reply = std::min(max_reply_bytes, min_bytes + 8 * batch_bytes)};
 }
 
-bool RenderRoom::can_grow() const { return batch < kMostDecompressedBytes; }
+bool RenderRoom::can_grow() const { return batch < kafka::max_decompressed_bytes; }
 
 RenderRoom RenderRoom::more() const {
     RenderRoom out = *this;
-    out.batch = std::min(batch * 8, kMostDecompressedBytes);
+    out.batch = std::min(batch * 8, kafka::max_decompressed_bytes);
     return out;
 }
 

@@ -83,6 +83,9 @@ kafka::BatchRules batch_rules(const config::ConfigView& configs, const metadata:
     const auto number = [&](const char* option) { return configs.topic_int(topic.name, option); };
     kafka::BatchRules rules;
     rules.max_message_bytes = static_cast<uint32_t>(number("max.message.bytes"));
+    // Compression must not make a batch fail that the topic accepts without it.
+    rules.decompressed_max_bytes = std::clamp<size_t>(
+        rules.max_message_bytes, rules.decompressed_max_bytes, kafka::max_decompressed_bytes);
     rules.decompressed_record_max_bytes =
         static_cast<int32_t>(number("max.decompressed.message.bytes"));
     rules.keys_required = compacts_records(configs, topic);

@@ -67,12 +67,11 @@ void fill_view(RecordView& view, const kafka::Record& record) {
 }
 
 base::Result<kafka::Decompressed> verified_records(const kafka::BatchView& batch) {
-    constexpr size_t max_decompressed_bytes = 256 << 20;
     const auto codec = batch.codec();
     if (!codec || !batch.crc_ok())
         return base::data_loss("the batch at offset " + std::to_string(batch.base_offset()) +
                                " is corrupt");
-    return kafka::decompress(*codec, batch.records(), max_decompressed_bytes);
+    return kafka::decompress(*codec, batch.records(), kafka::max_decompressed_bytes);
 }
 
 }  // namespace

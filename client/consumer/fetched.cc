@@ -12,7 +12,6 @@ namespace client {
 namespace {
 
 // Per batch; the same limit as the brokers'.
-constexpr size_t kMaxDecompressedBytes = size_t{64} << 20;
 
 /// The size and format of the first batch.
 kafka::BatchPeek peek(const Pieces& batches) {
@@ -113,7 +112,8 @@ std::string Fetched::prepare(const Batches::Header& header, Pieces batch, Batche
         out.add(header, batch);
         return {};
     }
-    auto decompressed = kafka::decompress(*codec, out.contiguous(batch), kMaxDecompressedBytes);
+    auto decompressed =
+        kafka::decompress(*codec, out.contiguous(batch), kafka::max_decompressed_bytes);
     if (!decompressed.ok()) return base::message(decompressed.status());
     out.add(header, out.retain(*std::move(decompressed)));
     return {};

@@ -14,7 +14,6 @@ namespace coordination {
 namespace {
 
 /// The limit on a decompressed batch. Coordinators themselves never compress.
-constexpr size_t max_decompressed_bytes = 256u << 20;
 
 base::Status corruption_at(base::Offset offset, const std::string& reason) {
     return base::data_loss("offset " + std::to_string(offset) + ": " + reason);
@@ -96,7 +95,7 @@ base::Status add_batch(const kafka::BatchView& batch, ReplacedRecords& replaced,
     if (!codec) return corruption_at(batch.base_offset(), "an unknown compression");
     if (*codec == kafka::Codec::none) return add_records(batch, batch.records(), replaced, buffer);
     ASSIGN_OR_RETURN(const auto plain,
-                     kafka::decompress(*codec, batch.records(), max_decompressed_bytes));
+                     kafka::decompress(*codec, batch.records(), kafka::max_decompressed_bytes));
     return add_records(batch, plain.bytes(), replaced, buffer);
 }
 

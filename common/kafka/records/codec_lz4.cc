@@ -1,6 +1,7 @@
 #include <lz4frame.h>
 
 #include <algorithm>
+#include <array>
 
 #include "common/base/check.h"
 #include "common/kafka/records/codecs.h"
@@ -45,6 +46,14 @@ base::Result<Decompressed> unlz4(base::View in, size_t budget) {
         if (out.room().empty() && out.grow(budget)) continue;
         if (read == 0 && wrote == 0) return corrupt("lz4");  // cut short
     }
+}
+
+/// Java rejects a skippable frame, blocks that refer to earlier ones, and a dictionary's id.
+bool java_can_read_lz4(base::View in) {
+    constexpr std::array magic{std::byte{0x04}, std::byte{0x22}, std::byte{0x4D}, std::byte{0x18}};
+    constexpr std::byte independent_blocks{0x20}, has_dictionary{0x01};
+    return in.size() > magic.size() && std::ranges::equal(in.first(magic.size()), magic) &&
+           (in[magic.size()] & (independent_blocks | has_dictionary)) == independent_blocks;
 }
 
 void lz4(int level, base::View in, base::Bytes& out) {

@@ -20,6 +20,11 @@ constexpr size_t most_expansion = 64;
 
 const char* chars(base::View v) { return reinterpret_cast<const char*>(v.data()); }
 
+bool is_framed(base::View in) {
+    return in.size() >= xerial_magic.size() &&
+           std::memcmp(in.data(), xerial_magic.data(), xerial_magic.size()) == 0;
+}
+
 /// Appends one raw block.
 base::Status take_block(base::View block, size_t budget, Decompressed& out) {
     size_t size = 0;
@@ -42,9 +47,7 @@ base::Status take_block(base::View block, size_t budget, Decompressed& out) {
 
 base::Result<Decompressed> unsnappy(base::View in, size_t budget) {
     Decompressed out(std::min(budget, std::max<size_t>(in.size() * 2, 64 << 10)));
-    const bool framed = in.size() >= xerial_magic.size() &&
-                        std::memcmp(in.data(), xerial_magic.data(), xerial_magic.size()) == 0;
-    if (!framed) {
+    if (!is_framed(in)) {
         RETURN_IF_ERROR(take_block(in, budget, out));
         return out;
     }
@@ -59,6 +62,11 @@ base::Result<Decompressed> unsnappy(base::View in, size_t budget) {
         in = in.subspan(size);
     }
     return out;
+}
+
+/// Java rejects a framing whose version is below 1.
+bool java_can_read_snappy(base::View in) {
+    return !is_framed(in) || base::load_be<int32_t>(in.data() + xerial_magic.size()) >= 1;
 }
 
 void snappy(base::View in, base::Bytes& out) {

@@ -46,6 +46,19 @@ base::Result<Decompressed> unzstd(base::View in, size_t budget) {
     return out;
 }
 
+/// Java decompresses as a stream, with the library's default limit on the window of each frame.
+bool java_can_read_zstd(base::View in) {
+    while (!in.empty()) {
+        ZSTD_frameHeader header{};
+        if (ZSTD_getFrameHeader(&header, in.data(), in.size()) != 0) return false;
+        if (header.windowSize > uint64_t{1} << ZSTD_WINDOWLOG_LIMIT_DEFAULT) return false;
+        const size_t size = ZSTD_findFrameCompressedSize(in.data(), in.size());
+        if (ZSTD_isError(size)) return false;
+        in = in.subspan(size);
+    }
+    return true;
+}
+
 void zstd(int level, base::View in, base::Bytes& out) {
     thread_local ZstdWriter writer;
     ZSTD_CCtx_reset(writer.context, ZSTD_reset_session_and_parameters);

@@ -21,6 +21,10 @@ base::Result<Decompressed> unsnappy(base::View in, size_t budget);
 base::Result<Decompressed> unlz4(base::View in, size_t budget);
 base::Result<Decompressed> unzstd(base::View in, size_t budget);
 
+bool java_can_read_snappy(base::View in);
+bool java_can_read_lz4(base::View in);
+bool java_can_read_zstd(base::View in);
+
 void gzip(int level, base::View in, base::Bytes& out);
 void snappy(base::View in, base::Bytes& out);
 void lz4(int level, base::View in, base::Bytes& out);

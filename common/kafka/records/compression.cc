@@ -92,6 +92,21 @@ base::Result<Decompressed> decompress(Codec codec, base::View in, size_t budget)
     return base::invalid("unknown codec");
 }
 
+bool java_can_read(Codec codec, base::View in) {
+    switch (codec) {
+        case Codec::snappy:
+            return codecs::java_can_read_snappy(in);
+        case Codec::lz4:
+            return codecs::java_can_read_lz4(in);
+        case Codec::zstd:
+            return codecs::java_can_read_zstd(in);
+        case Codec::none:
+        case Codec::gzip:
+            break;
+    }
+    return true;
+}
+
 void compress(const Compression& how, base::View in, base::Bytes& out) {
     switch (how.codec) {
         case Codec::none:

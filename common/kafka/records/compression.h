@@ -16,6 +16,9 @@ struct Compression {
     std::optional<int> level;
 };
 
+/// No topic accepts a batch that is larger once decompressed, so every reader must allow for this.
+inline constexpr size_t max_decompressed_bytes = size_t{256} << 20;
+
 /// Decompressed bytes. Their memory goes back to this thread's spare one when destroyed.
 class Decompressed {
   public:
@@ -46,6 +49,9 @@ class Decompressed {
 /// kResourceExhausted; cut, corrupt or trailing bytes: kDataLoss. Snappy comes in xerial's framing
 /// or as one raw block. Codec::none copies. Contexts are kept per thread.
 base::Result<Decompressed> decompress(Codec, base::View in, size_t budget);
+
+/// Whether Kafka's Java client can read a stream that decompress() has accepted.
+bool java_can_read(Codec, base::View in);
 
 /// Appends `in`, compressed in the form that Kafka's clients expect, to `out`.
 void compress(const Compression&, base::View in, base::Bytes& out);

@@ -219,9 +219,13 @@ base::Expected<BatchAccepted, BatchRefused> validate_batch(const BatchBytes& byt
     base::Pieces records = bytes.records();
     base::Bytes copy;
     Decompressed decompressed;
+    const Compression wanted = rules.compression.value_or(Compression{*batch.codec(), {}});
+    bool rebuild = wanted.codec != *batch.codec();
     if (batch.compressed()) {
-        auto result = decompress(*batch.codec(), records.whole(copy), rules.decompressed_max_bytes);
+        const base::View stream = records.whole(copy);
+        auto result = decompress(*batch.codec(), stream, rules.decompressed_max_bytes);
         if (!result.ok()) return refuse_stream(result.status());
+        rebuild = rebuild || !java_can_read(*batch.codec(), stream);
         decompressed = *std::move(result);
         if (auto refused =
                 check_record_sizes(decompressed.bytes(), rules.decompressed_record_max_bytes))
@@ -234,10 +238,9 @@ base::Expected<BatchAccepted, BatchRefused> validate_batch(const BatchBytes& byt
     const bool append_time = rules.timestamp_type == TimestampType::log_append_time;
     BatchAccepted accepted{.count = batch.count(),
                            .max_timestamp = append_time ? now : checks.max_timestamp()};
-    const bool rebuild = rules.compression && rules.compression->codec != *batch.codec();
     if (rebuild)
-        accepted.rebuilt = recompress(bytes.front().first(batch_header_size), records.whole(copy),
-                                      *rules.compression);
+        accepted.rebuilt =
+            recompress(bytes.front().first(batch_header_size), records.whole(copy), wanted);
     stamp(rebuild ? BatchBytes(*accepted.rebuilt) : bytes, rules.timestamp_type,
           accepted.max_timestamp, rebuild);
     return accepted;

@@ -65,9 +65,10 @@ struct BatchAccepted {
 
 /// Checks what a client sent for one partition before a leader appends it, and readies it: sets the
 /// largest timestamp, the timestamp type and the checksum in place, or builds it anew with the
-/// topic's codec. Offsets and leader epoch are the log's to set. Refused bytes are left as they
-/// were. Of records in several places only what lies in two of them is copied, unless they are
-/// compressed, or to be. `visitor` may see records of a batch that is then refused.
+/// topic's codec, or with its own if Java could not read it. Offsets and leader epoch are the log's
+/// to set. Refused bytes are left as they were. Of records in several places only what lies in two
+/// of them is copied, unless they are compressed, or to be. `visitor` may see records of a batch
+/// that is then refused.
 ///
 ///   2   lengths or checksum don't match, or the compressed stream is corrupt
 ///   10  larger than max_message_bytes, or than decompressed_max_bytes once decompressed

@@ -1,6 +1,7 @@
 #include "common/kafka/records/validate.h"
 
 #include <gtest/gtest.h>
+#include <lz4frame.h>
 
 #include "common/kafka/records/records.h"
 #include "common/kafka/records/samples.h"
@@ -65,6 +66,54 @@ TEST(Validate, EachRecordOfACompressedBatchHasAMaxSize) {
         EXPECT_EQ(refusal(batch, {.decompressed_record_max_bytes = record_bytes}), ErrorCode::none);
         EXPECT_EQ(refusal(batch, {.decompressed_record_max_bytes = record_bytes - 1}),
                   codec == Codec::none ? ErrorCode::none : ErrorCode::invalid_record);
+    }
+}
+
+/// A batch with the records of `plain`, compressed by `pack`.
+template <class Pack>
+base::Bytes packed(const base::Bytes& plain, Codec codec, Pack pack) {
+    const base::View records = BatchView(plain).records();
+    base::Bytes out(plain.begin(), plain.begin() + batch_header_size);
+    const base::Bytes stream = pack(records);
+    out.insert(out.end(), stream.begin(), stream.end());
+    base::store_be(out.data() + batch_field::length,
+                   static_cast<int32_t>(out.size() - batch_frame_size));
+    BatchEditor(out).set_codec(codec);
+    BatchEditor(out).update_crc();
+    return out;
+}
+
+base::Bytes with_linked_blocks(base::View records) {
+    base::Bytes out(LZ4F_compressFrameBound(records.size(), nullptr));
+    out.resize(LZ4F_compressFrame(out.data(), out.size(), records.data(), records.size(), nullptr));
+    return out;
+}
+
+/// An ordinary frame, and then an empty one with a window of 256 MiB.
+base::Bytes with_a_large_window(base::View records) {
+    base::Bytes out;
+    compress({Codec::zstd, {}}, records, out);
+    for (const int byte : {0x28, 0xB5, 0x2F, 0xFD, 0, (28 - 10) << 3, 1, 0, 0})
+        out.push_back(static_cast<std::byte>(byte));
+    return out;
+}
+
+base::Bytes with_framing_version_zero(base::View records) {
+    base::Bytes out;
+    compress({Codec::snappy, {}}, records, out);
+    base::store_be<int32_t>(out.data() + 8, 0);
+    return out;
+}
+
+TEST(Validate, AStreamThatJavaCannotReadIsCompressedAgain) {
+    const base::Bytes plain = sample_batch(100, 1000);
+    for (base::Bytes batch : {packed(plain, Codec::lz4, with_linked_blocks),
+                              packed(plain, Codec::zstd, with_a_large_window),
+                              packed(plain, Codec::snappy, with_framing_version_zero)}) {
+        const Codec codec = BatchView(batch).codec().value();
+        const auto outcome = validate_batch(batch, {}, now);
+        ASSERT_TRUE(outcome.ok()) << outcome.error().message;
+        EXPECT_EQ(outcome->rebuilt, sample_batch(100, 1000, {.compression = {codec}}));
     }
 }
 

@@ -15,7 +15,6 @@ namespace share {
 namespace {
 
 constexpr size_t kDeadLetterBatchBytes = 256 << 10;  // a single record may exceed it
-constexpr size_t kMaxDecompressedBytes = 256 << 20;
 /// Upper bounds of the lengths and deltas that frame a record, and each of its headers.
 constexpr size_t kRecordOverhead = 36, kHeaderOverhead = 6;
 
@@ -42,7 +41,7 @@ class DeadLetterBuilder {
         kafka::Decompressed decompressed;
         base::View records = batch.records();
         if (const auto codec = batch.codec(); codec && batch.compressed()) {
-            auto result = kafka::decompress(*codec, records, kMaxDecompressedBytes);
+            auto result = kafka::decompress(*codec, records, kafka::max_decompressed_bytes);
             // The checksum was right, so no later attempt would do better.
             if (!result.ok()) return;
             decompressed = *std::move(result);
