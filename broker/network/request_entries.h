@@ -1,8 +1,9 @@
-// Counts the entries of a request, for RequestLimits::check().
+// Counts the entries of a request for RequestLimits::check(), and drops its repeated ones.
 #pragma once
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
@@ -49,56 +50,70 @@ size_t outer_entries(const Request& request) {
     return entries.count;
 }
 
-template <class Topic>
-size_t repeated_partitions(const std::vector<Topic>& topics) {
-    absl::flat_hash_set<std::tuple<std::string_view, base::Uuid, int32_t>> seen;
-    size_t count = 0;
-    for (const Topic& topic : topics) {
-        base::Uuid id;
-        if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
-        const auto add = [&](int32_t index) {
-            if (!seen.emplace(topic.name, id, index).second) ++count;
-        };
-        if constexpr (requires { topic.partition_indexes; })
-            for (const int32_t index : topic.partition_indexes) add(index);
-        else
-            for (const auto& partition : topic.partitions) add(partition.partition_index);
-    }
-    return count;
-}
+/// Keeps the first few entries that repeat an earlier one, and removes the others.
+class RepeatFilter {
+  public:
+    explicit RepeatFilter(size_t max_repeats) : repeats_left_(max_repeats) {}
 
-template <class Entry>
-size_t repeated_names(const std::vector<Entry>& entries) {
-    if (entries.size() < 2) return 0;
-    absl::flat_hash_set<std::string_view> seen(entries.size());
-    for (const Entry& entry : entries) seen.emplace(entry_name(entry));
-    return entries.size() - seen.size();
-}
-
-/// Of the requests in which a repetition could cost much more than its few bytes.
-template <class Request>
-size_t repeated_entries(const Request& request) {
-    using enum kafka::ApiKey;
-    constexpr kafka::ApiKey key = Request::api.key;
-    if constexpr (key == describe_producers || key == list_offsets) {
-        return repeated_partitions(request.topics);
-    } else if constexpr (key == offset_fetch) {
-        size_t count = request.topics ? repeated_partitions(*request.topics) : 0;
-        for (const auto& group : request.groups)
-            if (group.topics) count += repeated_partitions(*group.topics);
-        return count + repeated_names(request.groups);
-    } else if constexpr (key == describe_groups || key == consumer_group_describe ||
-                         key == share_group_describe || key == describe_transactions ||
-                         key == describe_share_group_offsets) {
-        return repeated_names(request.*Sliced<Request>::entries);
-    } else {
-        return 0;
+    /// Changes only the requests in which a repetition could cost much more than its few bytes.
+    template <class Request>
+    void apply(Request& request) {
+        using enum kafka::ApiKey;
+        constexpr kafka::ApiKey key = Request::api.key;
+        if constexpr (key == list_offsets) {
+            filter_partitions(request.topics);
+        } else if constexpr (key == offset_fetch) {
+            filter_names(request.groups);
+            if (request.topics) filter_partitions(*request.topics);
+            for (auto& group : request.groups)
+                if (group.topics) filter_partitions(*group.topics);
+        } else if constexpr (key == describe_groups || key == consumer_group_describe ||
+                             key == share_group_describe || key == describe_transactions ||
+                             key == describe_share_group_offsets) {
+            filter_names(request.*Sliced<Request>::entries);
+        }
     }
-}
+
+  private:
+    bool drops(bool is_new) {
+        if (is_new) return false;
+        if (repeats_left_ == 0) return true;
+        --repeats_left_;
+        return false;
+    }
+
+    template <class Topic>
+    void filter_partitions(std::vector<Topic>& topics) {
+        absl::flat_hash_set<std::tuple<std::string_view, base::Uuid, int32_t>> seen;
+        for (Topic& topic : topics) {
+            base::Uuid id;
+            if constexpr (requires { topic.topic_id; }) id = topic.topic_id;
+            const auto drops_index = [&](int32_t index) {
+                return drops(seen.emplace(topic.name, id, index).second);
+            };
+            if constexpr (requires { topic.partition_indexes; })
+                std::erase_if(topic.partition_indexes, drops_index);
+            else
+                std::erase_if(topic.partitions,
+                              [&](const auto& one) { return drops_index(one.partition_index); });
+        }
+    }
+
+    template <class Entry>
+    void filter_names(std::vector<Entry>& entries) {
+        if (entries.size() < 2) return;
+        absl::flat_hash_set<std::string> seen(entries.size());  // copies, as the entries move
+        std::erase_if(entries, [&](const Entry& entry) {
+            return drops(seen.insert(entry_name(entry)).second);
+        });
+    }
+
+    size_t repeats_left_;
+};
 
 template <class Request>
 EntryCounts count_entries(const Request& request) {
-    EntryCounts counts{outer_entries(request), repeated_entries(request)};
+    EntryCounts counts{outer_entries(request)};
     if constexpr (requires { request.share_session_epoch; })
         for (const auto& topic : request.topics)
             for (const auto& partition : topic.partitions)

@@ -26,6 +26,7 @@ RequestLimits base_limits(kafka::ApiKey key) {
         // Some clients keep requesting every topic that they have ever used.
         case metadata:
         case sync_group:
+        case describe_user_scram_credentials:
             return {40'000, {8 * kMiB, 40'000}};
         // Each record that was delivered may have an acknowledgement of its own.
         case share_fetch:
@@ -77,14 +78,11 @@ RequestLimits RequestLimits::none(size_t body_bytes) {
 
 base::Status RequestLimits::check(const EntryCounts& counts) const {
     if (counts.outer > outer_entries)
-        return base::invalid("the request lists more than " + std::to_string(outer_entries) +
-                             " entries; split it into smaller ones");
+        return base::exhausted("the request lists more than " + std::to_string(outer_entries) +
+                               " entries; split it into smaller ones");
     if (counts.acknowledge_types > budget.entries)
-        return base::invalid("the request has more than " + std::to_string(budget.entries) +
-                             " acknowledgements; commit more often, or lower max.poll.records");
-    if (counts.repeated > repeats)
-        return base::invalid("more than " + std::to_string(repeats) +
-                             " entries are repeated; send each once");
+        return base::exhausted("the request has more than " + std::to_string(budget.entries) +
+                               " acknowledgements; commit more often, or lower max.poll.records");
     return base::ok();
 }
 

@@ -130,6 +130,28 @@ inline void close_malformed(const kafka::Request& in, const base::Status& error,
                     std::to_string(in.header.api_version) + ": " + base::message(error));
 }
 
+/// A request over a limit gets INVALID_REQUEST, if its response can have an error as a whole.
+/// Clients ignore that of Metadata, and would take the response for an empty cluster.
+template <class Response>
+void reject(const kafka::Request& in, const base::Status& error,
+            std::shared_ptr<Responder> responder) {
+    if constexpr (Response::api.key != kafka::ApiKey::metadata &&
+                  requires(Response response) { response.error_code; }) {
+        const kafka::Version version = in.header.api_version;
+        Response response;
+        const base::Bytes without_error = kafka::encode(response, version).bytes;
+        response.error_code = kafka::ErrorCode::invalid_request;
+        if (absl::IsResourceExhausted(error) &&
+            kafka::encode(response, version).bytes != without_error) {
+            if constexpr (requires { response.error_message; })
+                response.error_message = base::message(error);
+            Reply<Response> reply(std::move(responder), in.header.correlation_id, version);
+            return reply(response);
+        }
+    }
+    close_malformed(in, error, *responder);
+}
+
 /// Relays the request if another broker must handle it, and returns whether it did.
 template <class Request>
 bool try_relay(const CallPtr& call, const Request& request, std::shared_ptr<Responder>& responder) {
@@ -179,14 +201,16 @@ void call_handler(CallPtr call, Request request, std::shared_ptr<Responder> resp
 template <class Request>
 base::Result<Request> read_within_limits(const kafka::Request& in, const RequestLimits& limits) {
     auto request = read_body<Request>(in.body, in.header.api_version, limits.budget);
-    if (request.ok()) RETURN_IF_ERROR(limits.check(count_entries(*request)));
+    if (!request.ok()) return request;
+    RETURN_IF_ERROR(limits.check(count_entries(*request)));
+    RepeatFilter(limits.repeats).apply(*request);
     return request;
 }
 
 template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
 void serve_decoded(const kafka::Request& in, base::Result<Request>&& request, CallPtr call,
                    std::shared_ptr<Responder> responder) {
-    if (!request.ok()) return close_malformed(in, request.status(), *responder);
+    if (!request.ok()) return reject<Response>(in, request.status(), std::move(responder));
     const int32_t correlation = in.header.correlation_id;
     if constexpr (MayNameTopics<Request>)
         if (names_unknown_topic(*call, *request)) {

@@ -24,7 +24,8 @@ base::Status check_version(Versions versions, Version version) {
 
 base::Status Reader::status() const {
     if (!failed_) return base::ok();
-    return base::invalid(path_.empty() ? why_ : path_ + ": " + why_);
+    const std::string text = path_.empty() ? why_ : path_ + ": " + why_;
+    return used_.entries > budget_.entries ? base::exhausted(text) : base::invalid(text);
 }
 
 void Reader::fail(std::string_view why) {

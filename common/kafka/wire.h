@@ -101,7 +101,8 @@ struct Budget {
     static constexpr size_t cap = 64 << 20;    // what no message may exceed
 
     size_t bytes = cap;
-    /// The elements of all arrays together, except those of one byte each.
+    /// The elements of all arrays together, except those of one byte each. With more, decoding
+    /// fails with kResourceExhausted.
     size_t entries = std::numeric_limits<size_t>::max();
 
     static constexpr Budget of_frame(size_t frame_size) {

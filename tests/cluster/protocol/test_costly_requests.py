@@ -13,7 +13,7 @@ from tests.support.calls import create_topics, end_offset, fetch, metadata, prod
 from tests.support.wire import Answer, Body, Connection, refused, request
 
 SETTINGS = ["offsets.topic.num.partitions=2"]
-CORRUPT, INVALID_RECORD = 2, 87
+CORRUPT, MESSAGE_TOO_LARGE, INVALID_REQUEST, INVALID_RECORD = 2, 10, 42, 87
 
 pytestmark = pytest.mark.usefixtures("unharmed")
 
@@ -55,23 +55,28 @@ def test_too_many_entries(broker, client):
     wait_until(lambda: "entries; split it into smaller ones" in broker.log(), "the log names the cause")
 
 
-def test_too_many_protocols_or_repetitions(broker, client):
+def test_too_many_protocols_get_an_error_code(client):
     join = Body("JoinGroup", 0).string("group").i32(10_000).string("", "consumer")
-    assert refused(broker.port, request(repeated(join, Body("JoinGroup", 0).string("range").blob(b"").bytes, 101)))
+    response = client.call(repeated(join, Body("JoinGroup", 0).string("range").blob(b"").bytes, 101))
+    assert response.i16() == INVALID_REQUEST
+
+
+def test_only_the_first_repetitions_get_a_row(client):
     assert client.call(describe_groups(["group"] * 17)).length() == 17
-    assert refused(broker.port, request(describe_groups(["group"] * 18)))
+    assert client.call(describe_groups(["group"] * 1000 + ["other"])).length() == 18
     offsets = Body("OffsetFetch", 1).string("group").length(1).string("bystander")
-    assert refused(broker.port, request(repeated(offsets, bytes(4), 18)))
+    response = client.call(repeated(offsets, bytes(4), 1000))
+    assert (response.length(), response.string(), response.length()) == (1, "bystander", 17)
 
 
-def test_each_acknowledgement_counts(broker, client):
+def test_each_acknowledgement_counts(client):
     def acknowledge(batches, types):
         head = Body("ShareAcknowledge", 1).string("group", "member").i32(1).length(1).raw(bytes(16)).length(1).i32(0)
         one = repeated(Body("ShareAcknowledge", 1).i64(0).i64(types - 1), b"\1", types).tags()
         return repeated(head, one.bytes, batches).tags().tags().tags()
     assert client.call(acknowledge(100_000, 1)).data
     assert client.call(acknowledge(1, 100_000)).data
-    assert refused(broker.port, request(acknowledge(1, 200_000)))
+    assert b"commit more often" in client.call(acknowledge(1, 200_000)).data
 
 
 def test_the_limits_can_be_switched_off(tmp_path):
@@ -154,6 +159,14 @@ def test_a_batch_is_recompressed_as_its_topic_demands(broker, client):
     wait_until(lambda: metadata(client, "plain") == [0], "the topic is there")
     assert produce(client, "plain", large_batch()) == (0, 0)
     assert fetch(client, "plain", 0)[2].endswith(b"second\0")
+
+
+def test_the_decompressed_size_follows_max_message_bytes(broker, client):
+    broker("topic", "create", "documents", "--set", "max.message.bytes=100000000")
+    wait_for_metadata(client, "documents")
+    document = batch(count=1, attributes=GZIP, records=gzip.compress(record(0, bytes(70 << 20))))
+    assert produce(client, new_topic(client, "small"), document)[0] == MESSAGE_TOO_LARGE
+    assert produce(client, "documents", document) == (0, 0)
 
 
 def test_a_timestamp_is_found_in_a_large_batch(client):
