@@ -99,6 +99,8 @@ void count_partitions(const kafka::MetadataResponse& metadata, const MinIsr& min
                 return p.leader_id < 0 || out_of_sync(p);
             }))
             out.degraded.push_back(*topic.name);
+        if (needed != min_isr.end() && has_no_spare_replica(topic, needed->second))
+            out.without_spare.push_back(needed->first);
         for (const auto& p : topic.partitions) {
             ++out.partitions;
             note_offline(topic.name.value_or(""), p, serving, out);
@@ -142,6 +144,21 @@ const char* name(State state) {
 }
 
 }  // namespace
+
+bool has_no_spare_replica(const kafka::MetadataResponse::MetadataResponseTopic& topic,
+                          int64_t min_isr) {
+    return std::ranges::any_of(topic.partitions, [&](const Partition& p) {
+        return p.replica_nodes.size() > 1 && std::ssize(p.replica_nodes) <= min_isr;
+    });
+}
+
+std::string no_spare_replica_text(const std::vector<std::string>& topics) {
+    const std::string others =
+        topics.size() > 1 ? " and " + counted(std::ssize(topics) - 1, "other topic") : "";
+    return "min.insync.replicas requires all replicas of '" + topics.front() + "'" + others +
+           ". While one is down or restarts, acks=all fails and consumers get no new records. Add "
+           "a replica (moldau topic alter TOPIC -r N), or lower that option";
+}
 
 std::vector<std::string> topics_out_of_sync(const kafka::MetadataResponse& metadata) {
     std::vector<std::string> out;
@@ -245,6 +262,7 @@ std::vector<std::string> Health::notes() const {
                       base::numbered("broker", mixed) +
                       " without TLS: take controller.listener.ssl.migration.enable away once all "
                       "nodes speak TLS");
+    if (!without_spare.empty()) out.push_back(no_spare_replica_text(without_spare));
     return out;
 }
 

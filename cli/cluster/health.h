@@ -43,6 +43,7 @@ struct Health : kafka::Symptoms {
     size_t topics = 0;
     size_t partitions = 0;
     std::vector<std::string> degraded;  // topics with a partition that lacks a leader or a replica
+    std::vector<std::string> without_spare;  // topics for which has_no_spare_replica() holds
 
     State state() const;
     /// Their symptoms are safe to print.
@@ -59,6 +60,11 @@ struct Health : kafka::Symptoms {
     std::string line(bool colour) const;
     nlohmann::ordered_json json() const;
 };
+
+/// Whether a replicated partition of the topic needs all its replicas for min.insync.replicas.
+bool has_no_spare_replica(const kafka::MetadataResponse::MetadataResponseTopic&, int64_t min_isr);
+/// Says what that means for these topics, and what to do.
+std::string no_spare_replica_text(const std::vector<std::string>& topics);
 
 /// Topics some of whose replicas are not in sync: whose min.insync.replicas matters.
 std::vector<std::string> topics_out_of_sync(const kafka::MetadataResponse&);

@@ -100,6 +100,15 @@ TEST_F(HealthTest, AnOpenControllerListenerIsNoted) {
                 ElementsAre(testing::HasSubstr("listener of brokers 0,2 without TLS")));
 }
 
+TEST_F(HealthTest, TopicsThatStopAtEachRestartAreNoted) {
+    add("pair", {partition(0, {0, 1}, {0, 1})});
+    min_isr = {{"whole", 2}, {"pair", 1}};
+    EXPECT_THAT(health().notes(), IsEmpty());
+    min_isr["pair"] = 2;
+    EXPECT_EQ(health().state(), State::healthy);
+    EXPECT_THAT(health().notes(), ElementsAre(testing::HasSubstr("all replicas of 'pair'. While")));
+}
+
 TEST_F(HealthTest, WithoutAnyAnswerItSaysSo) {
     asked().silence = "host:9000 does not answer";
     ask(at(1), "can't connect to host:9001: Connection refused");

@@ -5,6 +5,7 @@
 #include "cli/cluster/alter_configs.h"
 #include "cli/cluster/deleted_topics.h"
 #include "cli/cluster/early_erasure.h"
+#include "cli/cluster/health.h"
 #include "cli/cluster/topics.h"
 #include "cli/commands/common/config_changes.h"
 #include "cli/commands/common/offset_changes.h"
@@ -68,6 +69,20 @@ struct Create {
         RETURN_IF_ERROR(status);
         for (const auto& [key, value] : pairs)
             note_if_without_effect(config::topic_options().find(key));
+        // The user may lack the right to describe configs.
+        warn_without_spare_replica(client, outcomes.changed).IgnoreError();
+        return base::ok();
+    }
+
+    /// The topics of one command are alike.
+    static base::Status warn_without_spare_replica(KafkaClient& client,
+                                                   const std::vector<std::string>& created) {
+        if (created.empty()) return base::ok();
+        ASSIGN_OR_RETURN(const auto topic, client.topic(created.front()));
+        if (!has_no_spare_replica(topic, INT64_MAX)) return base::ok();  // it has one replica
+        ASSIGN_OR_RETURN(auto min_isr, min_isr_of(client, {created.front()}));
+        if (has_no_spare_replica(topic, min_isr[created.front()]))
+            print_warning(no_spare_replica_text(created));
         return base::ok();
     }
 
