@@ -17,6 +17,9 @@ using std::chrono::milliseconds;
 
 namespace {
 
+/// Kafka responds at once for an only replica, so a timeout that is meant for followers must not
+/// end the wait for its own sync.
+constexpr milliseconds min_sync_timeout{30'000};
 /// Longer than any sync of a disk that is well.
 constexpr milliseconds settle_most{1000};
 /// How often a request checks whether an unconfirmed leader is confirmed, or has a session again.
@@ -78,6 +81,7 @@ void Partition::appended(kafka::Outcome<storage::Appended> outcome, uint64_t byt
     if (acks == Acks::all && outcome->last >= high_watermark()) {
         if (synced_at != nullptr && !options_.write_caching && outcome->last >= log_->synced())
             *synced_at = DelayedWrites::Time::max();  // until the sync ends
+        if (timeout <= milliseconds(0) && !has_followers()) timeout = min_sync_timeout;
         return delayed_.produces.add(*outcome, shard_, timeout, std::move(done), synced_at);
     }
     if (acks != Acks::all) answered_ = std::max(answered_, outcome->last + 1);
@@ -266,9 +270,6 @@ void Partition::delete_settled(Offset offset, milliseconds timeout, DeleteDone d
             });
     const auto start = move_start(offset);
     if (!start.ok() || *start <= replica_.low_watermark()) return done(start);
-    // Kafka responds at once for an only replica, so a short timeout must not end the wait for its
-    // own sync.
-    constexpr milliseconds min_sync_timeout{30'000};
     if (!has_followers()) timeout = std::max(timeout, min_sync_timeout);
     delayed_.deletions.add({.first = *start, .last = *start}, shard_, timeout,
                            [done = std::move(done)](const auto& outcome) mutable {

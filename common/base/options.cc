@@ -49,6 +49,7 @@ Result<OptionValue> parse_integer(const Option& o, std::string_view shown) {
     bool whole = !text.empty() && end == text.data() + text.size();
     if (!whole || error == std::errc::invalid_argument)
         return refused(o, shown, "not a whole number" + unit(o));
+    if (o.clamps_to_least) v = std::max(v, least);
     if (error == std::errc::result_out_of_range || v < least || v > most)
         return refused(o, shown,
                        "must be from " + std::to_string(least) + " to " + std::to_string(most));
@@ -96,14 +97,14 @@ Result<OptionValue> parse_list(const Option& o, std::string_view text) {
     const bool all = words.size() == 1 && words[0] == "*";
     if (o.replicas && !all && !std::ranges::all_of(words, names_replica))
         return refused(o, text, "must be *, or PARTITION:BROKER with commas between");
-    for (size_t i = 0; i < words.size(); ++i) {
-        if (!allowed(o, words[i]))
-            return refused(o, text, "each must be one of " + joined(o.choices));
-        if (!o.choices.empty() && std::find(words.begin(), words.begin() + static_cast<long>(i),
-                                            words[i]) != words.begin() + static_cast<long>(i))
-            return refused(o, text, words[i] + " stands twice");
+    if (o.choices.empty()) return OptionValue(std::move(words));
+    std::vector<std::string> distinct;
+    for (std::string& word : words) {
+        if (!allowed(o, word)) return refused(o, text, "each must be one of " + joined(o.choices));
+        if (std::ranges::find(distinct, word) == distinct.end())
+            distinct.push_back(std::move(word));
     }
-    return OptionValue(std::move(words));
+    return OptionValue(std::move(distinct));
 }
 
 Option made(std::string_view name, OptionType type, std::optional<std::string> fallback,
@@ -159,6 +160,10 @@ Option Option::between(double from, double to) && {
     least_double = from;
     most_double = to;
     return std::move(*this);
+}
+Option Option::unlimited_if_negative() && {
+    clamps_to_least = true;
+    return std::move(*this).at_least(-1);
 }
 Option Option::not_zero() && {
     without_zero = true;

@@ -55,6 +55,7 @@ struct Option {
     int64_t least = std::numeric_limits<int64_t>::min();
     int64_t most = std::numeric_limits<int64_t>::max();
     bool without_zero = false;
+    bool clamps_to_least = false;
     double least_double = std::numeric_limits<double>::lowest();
     double most_double = std::numeric_limits<double>::max();
     std::vector<std::string> choices;  // for lists: of each element
@@ -66,6 +67,8 @@ struct Option {
     Option at_least(int64_t) &&;
     Option between(int64_t least, int64_t most) &&;
     Option between(double least, double most) &&;
+    /// Each negative number is read as -1.
+    Option unlimited_if_negative() &&;
     Option not_zero() &&;
     Option one_of(std::initializer_list<std::string_view>) &&;
     Option of_replicas() &&;

@@ -55,7 +55,6 @@ TEST(Options, RefuseWithTheReason) {
              Row{"min.cleanable.dirty.ratio", "nan", "not a number"},
              Row{"min.cleanable.dirty.ratio", "half", "not a number"},
              Row{"cleanup.policy", "delete,keep", "each must be one of compact, delete"},
-             Row{"cleanup.policy", "delete,delete", "stands twice"},
              Row{"compression.type", "brotli", "must be one of producer, zstd"},
          }) {
         auto result = parse(*t.find(row.name), row.text);

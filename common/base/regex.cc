@@ -16,9 +16,9 @@ namespace {
 
 using Program = std::unique_ptr<const RE2>;
 
-constexpr size_t kMaxNamePatternBytes = 8192;
-constexpr uint64_t kMaxNamePatternInstructions = 12'000;
-constexpr RegexBudget kNamePatternBudget{.compile_us = 15'000, .memory_bytes = 4 << 20};
+constexpr size_t kMaxNamePatternBytes = 24 << 10;
+constexpr uint64_t kMaxNamePatternInstructions = 24'000;
+constexpr RegexBudget kNamePatternBudget{.compile_us = 35'000, .memory_bytes = 4 << 20};
 
 re2::StringPiece piece(std::string_view text) { return {text.data(), text.size()}; }
 
@@ -46,10 +46,21 @@ Status error_of(const RE2& program) {
     return is_malformed ? invalid(program.error()) : absl::UnimplementedError(program.error());
 }
 
+/// This version of RE2 knows a named group only as `(?P<name>`, not as `(?<name>`.
+std::string with_re2_group_names(const regex_syntax::Tokens& tokens) {
+    std::string out;
+    for (const regex_syntax::Token& token : tokens.list) {
+        const bool is_named = token.text.starts_with("(?<") && token.text.find_first_of("=!") != 3;
+        if (is_named) out += "(?P";
+        out += token.text.substr(is_named ? 2 : 0);
+    }
+    return out;
+}
+
 Result<Program> compile_program(std::string_view pattern, const RegexOptions& options, bool latin1,
                                 RegexBudget& budget) {
-    const regex_syntax::Cost cost =
-        estimate(regex_syntax::tokenize(pattern, {options.ignore_case, latin1}));
+    const auto tokens = regex_syntax::tokenize(pattern, {options.ignore_case, latin1});
+    const regex_syntax::Cost cost = estimate(tokens);
     const double max_mem = program_bytes(cost.instructions, options);
     if (max_mem + cost.tree_bytes > budget.memory_bytes ||
         !spend(budget.compile_us, cost.compile_us))
@@ -61,7 +72,7 @@ Result<Program> compile_program(std::string_view pattern, const RegexOptions& op
     syntax.set_dot_nl(options.dot_matches_newline);
     syntax.set_never_capture(!options.captures);
     if (latin1) syntax.set_encoding(RE2::Options::EncodingLatin1);
-    auto program = std::make_unique<const RE2>(piece(pattern), syntax);
+    auto program = std::make_unique<const RE2>(with_re2_group_names(tokens), syntax);
     if (!program->ok()) return error_of(*program);
     budget.memory_bytes -= max_mem + cost.tree_bytes;
     return program;

@@ -52,25 +52,29 @@ TEST(Regex, CostlyPatternsAreRefusedBeforeParsing) {
              "(" + times(100, "a") + ")\\Q\\E(?s){1000}",
              "[+-[:alpha:](" + times(100, "a") + "){1000}]",
              "[" + times(4000, "[:") + "a]",
-             times(2500, "(a") + times(2500, ")"),
-             times(8193, "a"),
+             times(3000, "(a") + times(3000, ")"),
+             times(24 << 10, "a"),
          })
         EXPECT_TRUE(absl::IsResourceExhausted(Regex::compile_name_pattern(pattern + ")").status()))
             << pattern.substr(0, 40);
 }
 
 TEST(Regex, ANamePatternHasALimitOnItsWorkForEachByte) {
-    EXPECT_TRUE(Regex::compile_name_pattern("(abcdefghij){1000}").ok());
-    EXPECT_TRUE(
-        absl::IsResourceExhausted(Regex::compile_name_pattern("(abcdefghijklm){1000}").status()));
+    EXPECT_TRUE(Regex::compile_name_pattern("(" + times(23, "a") + "){1000}").ok());
+    EXPECT_TRUE(absl::IsResourceExhausted(
+        Regex::compile_name_pattern("(" + times(25, "a") + "){1000}").status()));
 }
 
 TEST(Regex, EverydayNamePatternsAreAccepted) {
     std::string list = "orders";
     for (int i = 0; list.size() < 8100; ++i) list += "|team-" + std::to_string(i) + "\\.events";
+    std::string prefixes = "(^orders$)";
+    std::mt19937_64 random(1);
+    for (int i = 0; i < 400; ++i)
+        prefixes += "|(^" + std::to_string(random()) + std::to_string(random() >> 20) + "\\..*)";
     for (const std::string& pattern :
-         {list, std::string("(?i)ORD\\w+"), std::string("[\\pL\\pN._-]{1,249}"),
-          std::string(".{0,249}"), std::string("(?i)\\pL+")})
+         {list, prefixes, std::string("(?<kind>ord)[(?<]*ers"), std::string("(?i)ORD\\w+"),
+          std::string("[\\pL\\pN._-]{1,249}"), std::string(".{0,249}"), std::string("(?i)\\pL+")})
         EXPECT_TRUE(Regex::compile_name_pattern(pattern).value().matches_whole("orders"));
 }
 

@@ -152,6 +152,11 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "A topic or resource that a request names several times appears once in the response",
      .why = "A small request could ask for a huge response",
      .test = "tests/node/topics_test.cc::ATopicThatIsAskedForManyTimesIsToldOnce"},
+    {.name = "recompressed-streams",
+     .what = "A batch that Java can't decompress, such as LZ4 with linked blocks or zstd with a "
+             "window above 128 MiB, is compressed again. Kafka rejects it",
+     .why = "Producers that earlier releases accepted keep working, and Java consumers too",
+     .test = "common/kafka/records/validate_test.cc::AStreamThatJavaCannotReadIsCompressedAgain"},
     {.name = "negative-fetch-size",
      .what = "A negative `max_bytes` in a Fetch gets INVALID_REQUEST",
      .why = "It is a client's bug",
@@ -221,7 +226,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
          "services/groups/classic/group_test.cc::ANewGroupWritesNothingBeforeItsFirstAssignment"},
     {.name = "deleted-topics-are-kept",
      .what = "A deleted topic's files stay on disk for `deleted.topic.retention.ms`, and a group "
-             "that has offsets only in it stays listed",
+             "that has offsets only in it stays listed. Tools that read `__consumer_offsets` see "
+             "those offsets under the topic `deleted:ID`",
      .why = "It can be undeleted",
      .test = "tests/cluster/storage/test_undelete.py::test_a_topic_comes_back_whole"},
     {.name = "internal-topics",
@@ -264,10 +270,22 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "Groups, transactional ids and delegation tokens are limited in number and size",
      .why = "Clients can't exhaust a broker's memory",
      .test = "services/transactions/transactions_test.cc::IdsRecordsAndWaitingRequestsAreBounded"},
+    {.name = "decompressed-size",
+     .what = "A batch gets MESSAGE_TOO_LARGE if it decompresses to more than 64 MiB and more than "
+             "`max.message.bytes`, or to more than 256 MiB",
+     .why = "A few kilobytes can't exhaust a broker's memory",
+     .test = "tests/cluster/protocol/test_costly_requests.py::"
+             "test_the_decompressed_size_follows_max_message_bytes"},
+    {.name = "pattern-size",
+     .what = "A pattern of a subscription is rejected if it is longer than 24 KiB, or as costly to "
+             "compile",
+     .why = "It is compiled on a shard, where other clients wait meanwhile",
+     .test = "common/base/regex_test.cc::CostlyPatternsAreRefusedBeforeParsing"},
     {.name = "request-limits",
      .id = Difference::request_limits,
      .what = "A request with [far more entries](security.md#costly-requests) than the cluster has "
-             "partitions, or with many repeated ones, closes its connection",
+             "partitions gets INVALID_REQUEST, or closes its connection if the response has no "
+             "such field. Only 16 repetitions of a group or partition get a row in the response",
      .why = "One request can't stall other clients or exhaust the broker's memory",
      .test = "tests/cluster/protocol/test_costly_requests.py::test_too_many_entries"},
     // ------------------------------------------------------------------------------- security

@@ -30,7 +30,7 @@ std::vector<Option> retention() {
             "retention.bytes", -1,
             "The oldest segments of a partition are deleted while it holds more than this. -1: no "
             "limit.")
-            .at_least(-1)
+            .unlimited_if_negative()
             .or_else("log.retention.bytes"),
         int64("delete.retention.ms", 86'400'000,
               "How long a compacted topic keeps delete markers (tombstones).")

@@ -122,8 +122,7 @@ kafka::Outcome<config::Configs> configs_of(const CreatableTopic& topic) {
     config::Configs out;
     for (const auto& c : topic.configs) {
         if (!c.value) return Error{ErrorCode::invalid_config, c.name + " has no value"};
-        if (!out.emplace(c.name, *c.value).second)
-            return Error{ErrorCode::invalid_config, "duplicate config " + c.name};
+        out[c.name] = *c.value;  // the last one counts, as in Kafka
     }
     return new_topic_configs(std::move(out));
 }

@@ -180,6 +180,17 @@ TEST_F(Topics, RefusalsAreWordedAsKafkas) {
     EXPECT_LT(longest.value_or("").size(), 400u);
 }
 
+TEST_F(Topics, RedundantConfigsAreStoredAsEveryReleaseReadsThem) {
+    auto topic = with_config("x", "retention.ms", "1");
+    topic.configs.push_back({"retention.ms", "2"});
+    topic.configs.push_back({"retention.bytes", "-2"});
+    topic.configs.push_back({"cleanup.policy", "delete,delete"});
+    ASSERT_EQ(create_one(topic), ErrorCode::none);
+    const config::Configs stored{
+        {"cleanup.policy", "delete"}, {"retention.bytes", "-1"}, {"retention.ms", "2"}};
+    EXPECT_EQ(*cluster.image()->topic("x")->configs, stored);
+}
+
 TEST_F(Topics, OneRequestMayFailInPart) {
     auto response = create({wanted("a"), wanted("b", 0), wanted("c"), wanted("c"), wanted("d.e"),
                             wanted("d_e"), wanted("f", 9'999)});

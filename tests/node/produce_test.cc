@@ -30,6 +30,15 @@ TEST_F(ProduceTest, TellsOffsetsInOrder) {
     EXPECT_EQ(put(batch_of({"d"})).base_offset, 3);
 }
 
+TEST_F(ProduceTest, AnOnlyReplicaNeedsNoTimeout) {
+    create_topic("t");
+    const auto batch = batch_of({"a"});
+    auto request = produce("t", 0, batch);
+    request.timeout_ms = 0;
+    const auto response = connect().call<kafka::ProduceResponse>(request, 9);
+    EXPECT_EQ(response.responses.at(0).partition_responses.at(0).error_code, ErrorCode::none);
+}
+
 /// With acks=1 the answer comes before the disk has it.
 TEST_F(ProduceTest, WhatIsAcknowledgedCountsAtOnce) {
     create_topic("t");

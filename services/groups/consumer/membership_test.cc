@@ -149,7 +149,7 @@ TEST_F(ConsumerMembership, InvalidHeartbeatsCreateNothing) {
     EXPECT_EQ(error([](Request& r) { r.member_epoch = 1; }), ErrorCode::group_id_not_found);
     EXPECT_EQ(error([](Request& r) { r.server_assignor = "x"; }), ErrorCode::unsupported_assignor);
     for (const auto& pattern :
-         {std::string("("), std::string(9'000, 'a'), std::string("(?i)\\pL{900}")})
+         {std::string("("), std::string(25'000, 'a'), std::string("(?i)\\pL{900}")})
         EXPECT_EQ(error([&](Request& r) { r.subscribed_topic_regex = pattern; }),
                   ErrorCode::invalid_regular_expression);
     EXPECT_EQ(groups.size(), 0);
