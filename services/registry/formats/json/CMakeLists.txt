@@ -3,7 +3,7 @@
 moldau_library(schema_json
     COLD applicators.cc compare_arrays.cc compare_combined.cc compare_objects.cc compare_scalars.cc
          compare_unevaluated.cc comparison.cc compile.cc documents.cc json_schema.cc matching.cc pattern.cc shape.cc
-         validate.cc values.cc warnings.cc
+         unicode_classes.cc validate.cc values.cc warnings.cc
     DEPS schema http_routes absl::strings regex)
 
 moldau_test(schema_json_test

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/base/utf8.h"
+#include "services/registry/formats/json/unicode_classes.h"
 #include "services/registry/formats/json/values.h"
 
 namespace registry::json_schema {
@@ -32,7 +33,7 @@ size_t rewrite_class_start(std::string_view text, std::string& out, bool& in_cla
     return used;
 }
 
-/// Rewrites what ECMA-262 spells differently: \u20AC, \u{20AC}, (?<name>...), [^] and [].
+/// Rewrites what ECMA-262 spells differently: \u20AC, \u{20AC}, \s, \p{Letter}, [^] and [].
 std::string to_re2_syntax(std::string_view text) {
     std::string out;
     bool in_class = false;
@@ -43,9 +44,11 @@ std::string to_re2_syntax(std::string_view text) {
         } else if (text.starts_with("\\u")) {
             out += "\\x{" + std::string(text.substr(2, 4)) + "}";
             consumed = 6;
-        } else if (!in_class && text.starts_with("(?<") && text.find_first_of("=!") != 3) {
-            out += "(?P";
-            consumed = 2;
+        } else if (text.starts_with("\\s") || text.starts_with("\\S")) {
+            out += whitespace_class(text[1] == 'S', in_class);
+        } else if (text.starts_with("\\p{") || text.starts_with("\\P{")) {
+            consumed = std::min(text.find('}'), text.size());
+            out.append(text.substr(0, 3)).append(property_name(text.substr(3, consumed - 3)));
         } else if (!in_class && text[0] == '[') {
             consumed = rewrite_class_start(text, out, in_class);
         } else {

@@ -142,6 +142,21 @@ TEST(JsonValidation, EverydayPatternsAcceptLongValuesInAnyScript) {
     EXPECT_THAT(check("a.{1000}b", 200'000, "a"), HasSubstr("too large for a string of 200000"));
 }
 
+TEST(JsonValidation, ClassesHaveTheMeaningOfEcma262) {
+    const auto matches = [](const std::string& pattern, const std::string& value) {
+        return violation(parsed("{'pattern':'^" + pattern + "$'}"), "'" + value + "'").empty();
+    };
+    for (const char* space : {R"(\\s)", R"([\\s-])", R"([^\\S])", R"(\\p{Space_Separator})"}) {
+        EXPECT_TRUE(matches(space, "\u00A0")) << space;
+        EXPECT_FALSE(matches(space, "ä")) << space;
+    }
+    for (const char* letter : {R"(\\S)", R"(\\p{Letter})", R"([\\p{gc=Ll}])", R"(\\P{Number})",
+                               R"(\\p{Script=Greek})"}) {
+        EXPECT_TRUE(matches(letter, "λ")) << letter;
+        EXPECT_EQ(matches(letter, "\u3000"), letter[2] == 'P') << letter;
+    }
+}
+
 TEST(JsonValidation, ALongListOfCodesIsAccepted) {
     const SchemaPtr codes =
         parsed("{'items':{'oneOf':[" + repeated(249, "{{'const':{0}}}") + "]}}");
