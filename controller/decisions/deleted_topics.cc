@@ -82,6 +82,29 @@ kafka::Outcome<Records> alteration(const State& state,
                  "the topic is not deleted, and has the name " + topic->name};
 }
 
+/// Returns the longest prefix of names that has more than half of these topics' partitions. ACLs
+/// confine a tenant to a prefix, so this finds the one that has deleted most. It may be empty.
+std::string_view majority_prefix(std::vector<const DeletedTopic*> topics, size_t partitions) {
+    const auto name_of = [](const DeletedTopic* one) -> std::string_view {
+        return one->topic->name;
+    };
+    std::ranges::sort(topics, {}, name_of);
+    std::string_view longest;
+    size_t end = 0, in_window = 0;
+    // In sorted names, those of a window share what its first and its last share.
+    for (const DeletedTopic* first : topics) {
+        for (; end < topics.size() && 2 * in_window <= partitions; ++end)
+            in_window += topics[end]->topic->partitions.size();
+        if (2 * in_window <= partitions) break;
+        const std::string_view name = name_of(first);
+        const std::string_view shared(name.begin(),
+                                      std::ranges::mismatch(name, name_of(topics[end - 1])).in1);
+        if (shared.size() > longest.size()) longest = shared;
+        in_window -= first->topic->partitions.size();
+    }
+    return longest;
+}
+
 }  // namespace
 
 int64_t deleted_topic_retention_ms(const State& state) {
@@ -139,8 +162,12 @@ Records erase_expired_topics(const State& state, base::TimestampMs now) {
     }
     if (!any_expired && partitions <= max_deleted_partitions) return {};
     Records records;
-    for (const DeletedTopic* deleted : metadata::deleted_topics_by_age(state.image)) {
-        if (!is_expired(*deleted) && partitions <= max_deleted_partitions) break;
+    const auto by_age = metadata::deleted_topics_by_age(state.image);
+    // If it is not enough to erase those with the prefix, the next call goes on.
+    const std::string_view prefix = any_expired ? "" : majority_prefix(by_age, partitions);
+    for (const DeletedTopic* deleted : by_age) {
+        if (any_expired ? !is_expired(*deleted) : partitions <= max_deleted_partitions) break;
+        if (!deleted->topic->name.starts_with(prefix)) continue;
         records.push_back(metadata::remove_topic_record(deleted->topic->id));
         partitions -= deleted->topic->partitions.size();
     }

@@ -28,7 +28,8 @@ Decision<kafka::AlterDeletedTopicResponse> alter_deleted_topic(
 
 /// Erases those of the topics that are deleted ones.
 Records erase_topics(const metadata::Image&, std::span<const base::TopicId>);
-/// Erases those that are past their retention, or beyond max_deleted_partitions.
+/// Erases those that are past their retention. If there are none, but too many partitions, erases
+/// the oldest of the topics whose names share a prefix and have most of the partitions.
 Records erase_expired_topics(const State&, base::TimestampMs now);
 
 /// The broker has lost its disks or is unregistered, and no longer vouches for deleted topics.

@@ -180,11 +180,25 @@ TEST_F(DeletedTopicsTest, TopicsExpireByTheCurrentRetention) {
 }
 
 TEST_F(DeletedTopicsTest, TheOldestMakeRoomForTooManyPartitions) {
-    create("wide", {1, 2}, static_cast<int32_t>(max_deleted_partitions));
     remove("t", 1);
-    remove("wide", 2);
-    expire(3);
-    EXPECT_THAT(deleted_names(), testing::ElementsAre("wide"));
+    base::TimestampMs now = 1;
+    for (const char* name : {"c", "a", "d", "b"}) {
+        create(name, {1, 2}, static_cast<int32_t>(max_deleted_partitions / 4));
+        remove(name, ++now);
+    }
+    expire(now);
+    EXPECT_THAT(deleted_names(), testing::ElementsAre("c", "a", "d", "b"));
+}
+
+TEST_F(DeletedTopicsTest, ATenantThatDeletesTooMuchLosesItsOwnTopics) {
+    remove("t", 1);
+    base::TimestampMs now = 1;
+    for (const char* name : {"testc", "testa", "testd", "testb"}) {
+        create(name, {1, 2}, static_cast<int32_t>(max_deleted_partitions / 4));
+        remove(name, ++now);
+    }
+    expire(now);
+    EXPECT_THAT(deleted_names(), testing::ElementsAre("t", "testa", "testd", "testb"));
 }
 
 TEST_F(DeletedTopicsTest, ABrokerCanHaveOnlyDeletedTopicsErased) {

@@ -148,6 +148,15 @@ spec:
             summary: "Group {{ $labels.consumergroup }} has been rebalancing for 15 minutes"
             runbook_url: docs/runbooks/alerts.md#moldaugrouprebalancing
 
+        - alert: MoldauGroupsNotMonitored
+          expr: sum by (namespace, job) (moldau_consumergroup_series_left_out) > 0
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $value }} groups and committed offsets have no metrics, so their lag raises no alert"
+            runbook_url: docs/runbooks/alerts.md#moldaugroupsnotmonitored
+
         # A new leader reports the partition only after its own attempts have failed.
         - alert: MoldauQueueBlocked
           expr: max by (namespace, job, sharegroup, error) (max_over_time(moldau_share_blocked_partitions[1m])) > 0

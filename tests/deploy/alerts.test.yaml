@@ -248,6 +248,19 @@ tests:
         eval_time: 18m
         exp_samples: [{labels: '{alertname="MoldauGroupRebalancing", consumergroup="stuck"}', value: 1}]
 
+  - name: groups that are left out of the metrics
+    interval: 1m
+    input_series:
+      - series: moldau_consumergroup_series_left_out{job="m", instance="0"}
+        values: 0x30
+      - series: moldau_consumergroup_series_left_out{job="m", instance="1"}
+        values: 0x4 700x25
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 19m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 21m
+        exp_samples: [{labels: '{alertname="MoldauGroupsNotMonitored"}', value: 1}]
+
   - name: a queue that stays blocked across a change of leader, and one that recovers
     interval: 15s
     input_series:
