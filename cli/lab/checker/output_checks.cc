@@ -45,13 +45,18 @@ class OutputChecks {
                 ++report_.checked;
             } else if (input.offset < 0) {
                 continue;
-            } else if (!passed_ns.contains(key)) {
+            } else if (!passed_ns.contains(key) && !input.committed_ns) {
                 ++(input.is_trimmed ? report_.trimmed : report_.unprocessed);
-            } else if (i < first_processed_.at(input.partition)) {
+            } else if (!first_processed_.contains(input.partition) ||
+                       i < first_processed_.at(input.partition)) {
                 ++report_.before_start;
             } else {
                 ++report_.checked;
-                report_.findings.push_back({OutputAnomaly::missing, i, {}, passed_ns.at(key)});
+                const int64_t passed = passed_ns.contains(key) ? passed_ns.at(key) : INT64_MAX;
+                report_.findings.push_back({OutputAnomaly::missing,
+                                            i,
+                                            {},
+                                            std::min(passed, input.committed_ns.value_or(passed))});
             }
         }
     }

@@ -16,6 +16,7 @@ struct ProgramInput {
     int32_t partition = 0;
     base::Offset offset = -1;  // -1: it was not acknowledged
     bool is_trimmed = false;   // the lab has deleted it, perhaps before the program could read it
+    std::optional<int64_t> committed_ns{};  // when the lab saw its group's offset beyond it
 };
 
 /// A committed record of the output topic.
@@ -53,8 +54,9 @@ struct OutputReport {
 
 /// The inputs are in the order in which they were sent, and the outputs of a partition in the order
 /// of their offsets. An input is missing only if the program has processed a later one of its
-/// partition. Order counts only between records that share their input and their output partition.
-/// Replays may repeat records, so one is late only if all copies of a later one precede it.
+/// partition, or has committed an offset beyond it. Order counts only between records that share
+/// their input and their output partition. Replays may repeat records, so one is late only if all
+/// copies of a later one precede it.
 OutputReport check_outputs(std::span<const ProgramInput>, std::span<const ProgramOutput>,
                            OutputRules);
 

@@ -43,6 +43,13 @@ TEST_F(OutputChecksTest, OnlyAnInputBetweenProcessedOnesIsMissing) {
     EXPECT_EQ(report.checked, 4U);
 }
 
+TEST_F(OutputChecksTest, ACommittedInputWithoutOutputIsMissing) {
+    write({0, 1, 2, 3});
+    inputs[4].committed_ns = 9;
+    EXPECT_THAT(check().findings, ElementsAre(OutputFinding{missing, 4, {}, 9}));
+    EXPECT_EQ(check().unprocessed, 1U);
+}
+
 TEST_F(OutputChecksTest, AnotherPartitionDoesNotPassAnInput) {
     inputs[1].partition = inputs[2].partition = 1;
     write({0, 1, 3, 4, 5});

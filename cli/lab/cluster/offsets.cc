@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include <algorithm>
+#include "cli/cluster/groups.h"
+
 #include "cli/cluster/offsets.h"
 
 namespace lab {
@@ -25,6 +28,23 @@ base::Result<bool> have_left_disks(cli::KafkaClient& client, const std::string& 
                return entry.second.local_start >=
                       offsets.at(static_cast<size_t>(entry.first.second));
            });
+}
+
+base::Result<std::map<int32_t, base::Offset>> committed_offsets(cli::KafkaClient& client,
+                                                                const std::string& topic) {
+    std::map<int32_t, base::Offset> out;
+    ASSIGN_OR_RETURN(const auto groups, cli::list_groups(client));
+    for (const cli::ListedGroup& group : groups) {
+        if (group.group_type == kafka::name(kafka::GroupType::share)) continue;
+        ASSIGN_OR_RETURN(const auto offsets,
+                         cli::fetch_group_offsets(client, group.group_id, false));
+        for (const auto& [partition, offset] : kafka_client::committed_offsets(offsets)) {
+            if (partition.first != topic) continue;
+            base::Offset& lowest = out.try_emplace(partition.second, offset).first->second;
+            lowest = std::min(lowest, offset);
+        }
+    }
+    return out;
 }
 
 }  // namespace lab

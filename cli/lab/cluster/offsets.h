@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,5 +16,9 @@ base::Result<Offsets> end_offsets(cli::KafkaClient&, const std::string& topic);
 
 /// Whether the leaders' disks have no record below these offsets. False while a leader can't tell.
 base::Result<bool> have_left_disks(cli::KafkaClient&, const std::string& topic, const Offsets&);
+
+/// The lowest offset that any group has committed in each partition of the topic.
+base::Result<std::map<int32_t, base::Offset>> committed_offsets(cli::KafkaClient&,
+                                                                const std::string& topic);
 
 }  // namespace lab

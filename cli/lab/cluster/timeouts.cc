@@ -1,7 +1,8 @@
 #include "cli/lab/cluster/timeouts.h"
 
+#include <algorithm>
+
 #include "cli/cluster/groups.h"
-#include "cli/cluster/transactions.h"
 #include "common/kafka/messages/leave_group.h"
 
 namespace lab {
@@ -25,12 +26,26 @@ base::Status expire_sessions(cli::KafkaClient& client) {
     return base::ok();
 }
 
-base::Status expire_transactions(cli::KafkaClient& client) {
+base::Result<Transactions> ongoing_transactions(cli::KafkaClient& client) {
     ASSIGN_OR_RETURN(const auto ongoing,
                      cli::list_transactions(client, {.state_filters = {"Ongoing"}}));
+    Transactions out;
     for (const cli::ListedTransaction& listed : ongoing) {
-        ASSIGN_OR_RETURN(const auto open, cli::describe_transaction(client, listed.id));
-        RETURN_IF_ERROR(cli::fence_producer(client, open));
+        ASSIGN_OR_RETURN(out.emplace_back(), cli::describe_transaction(client, listed.id));
+    }
+    return out;
+}
+
+base::Status expire_transactions(cli::KafkaClient& client,
+                                 const std::optional<Transactions>& only) {
+    ASSIGN_OR_RETURN(const Transactions ongoing, ongoing_transactions(client));
+    for (const cli::DescribedTransaction& open : ongoing) {
+        const auto is_same = [&](const cli::DescribedTransaction& other) {
+            return other.producer_id == open.producer_id &&
+                   other.transaction_start_time_ms == open.transaction_start_time_ms;
+        };
+        if (!only || std::ranges::any_of(*only, is_same))
+            RETURN_IF_ERROR(cli::fence_producer(client, open));
     }
     return base::ok();
 }

@@ -48,10 +48,16 @@ struct TestCommand {
             name = std::filesystem::path(scenario).stem();
             ASSIGN_OR_RETURN(text, base::read_text_file(scenario));
         }
-        auto parsed = parse_scenario(
-            name,
-            absl::StrReplaceAll(plain_text(text), {{"{input}", input}, {"{output}", output}}));
-        if (!parsed.ok()) return base::invalid(name + ", " + base::message(parsed.status()));
+        text = absl::StrReplaceAll(plain_text(text), {{"{input}", input}, {"{output}", output}});
+        Scenario defaults;
+        defaults.partitions = 3;
+        defaults.rate = 100;
+        auto parsed = parse_scenario(name, text, std::move(defaults));
+        if (!parsed.ok()) return base::invalid(scenario + ", " + base::message(parsed.status()));
+        for (const Instruction& step : parsed->instructions)
+            if (step.text.find('{') != std::string::npos)
+                return base::invalid(scenario + ", `" + step.text +
+                                     "`: only {input} and {output} are replaced");
         return parsed;
     }
 
@@ -134,7 +140,7 @@ void add_lab_test(CLI::App& lab, cli::Chosen& chosen) {
                         "The folder for report.html, report.json and junit.xml (default: in "
                         "lab-report)");
     command->add_option("--keep", test->keep,
-                        "A new folder for logs and data, which stays in any case");
+                        "A folder for logs and data, which stays in any case");
     // Elsewhere its long name is --output.
     command->add_option("-o,--format", test->format, "Output format")
         ->check(CLI::IsMember({"table", "json"}))

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "cli/cluster/topics.h"
+#include "cli/lab/checker/history_files.h"
 #include "cli/lab/cluster/offsets.h"
-#include "cli/lab/cluster/timeouts.h"
 #include "cli/local/folder.h"
 #include "cli/terminal/record_text.h"
 
@@ -103,8 +103,31 @@ base::Status Program::replace() {
     replaced_.push_back(*std::exchange(current_, std::nullopt));
     has_frozen_ = true;
     ++instance_;
-    RETURN_IF_ERROR(expire_timeouts());
+    RETURN_IF_ERROR(send(expire_sessions));
+    RETURN_IF_ERROR(send([this](cli::KafkaClient& client) -> base::Status {
+        ASSIGN_OR_RETURN(frozen_transactions_, ongoing_transactions(client));
+        return base::ok();
+    }));
     return start();
+}
+
+base::Status Program::expire_frozen_transactions() {
+    if (frozen_transactions_.empty()) return base::ok();
+    return send([open = std::exchange(frozen_transactions_, {})](cli::KafkaClient& client) {
+        return expire_transactions(client, open);
+    });
+}
+
+std::optional<int64_t> Program::note_commits() const {
+    constexpr std::chrono::seconds timeout{2};
+    auto client = cli::KafkaClient::connect(setup_.clients, Clock::now() + timeout);
+    if (!client.ok()) return std::nullopt;
+    const auto offsets = committed_offsets(*client, setup_.input_topic);
+    if (!offsets.ok()) return std::nullopt;
+    setup_.records->note_commits(*offsets, monotonic_ns());
+    int64_t sum = 0;
+    for (const auto& [partition, offset] : *offsets) sum += offset;
+    return sum;
 }
 
 void Program::resume() {
@@ -141,7 +164,7 @@ base::Status Program::trim_input() const {
 
 base::Status Program::expire_timeouts() const {
     RETURN_IF_ERROR(send(expire_sessions));
-    return send(expire_transactions);
+    return send([](cli::KafkaClient& client) { return expire_transactions(client); });
 }
 
 /// A failure makes the run inconclusive, as it is neither the program's nor proof of a broken

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/client/kafka_client.h"
+#include "cli/lab/cluster/timeouts.h"
 #include "cli/lab/load/program_records.h"
 #include "cli/lab/scenario/fault_action.h"
 #include "cli/local/process.h"
@@ -15,7 +16,8 @@
 namespace lab {
 
 /// Runs the user's program of `moldau lab test`, and restarts it as its supervisor would. Whenever
-/// an instance has ended or is frozen, its sessions and transactions expire at once.
+/// an instance has ended, its sessions and transactions expire at once. A frozen one loses only its
+/// sessions, which are shorter in a real cluster too.
 class Program {
   public:
     struct Setup {
@@ -39,6 +41,11 @@ class Program {
     base::Result<std::optional<std::string>> supervise();
     /// Kills a program that hangs, and starts it again.
     base::Status restart();
+    /// Aborts the transactions that were open when an instance was frozen, if they still are.
+    base::Status expire_frozen_transactions();
+    /// Tells records() what its group has committed. Returns the sum of those offsets, or nothing
+    /// if they can't be read now.
+    std::optional<int64_t> note_commits() const;
 
     const load::ProgramRecords& records() const { return *setup_.records; }
     /// Whether there has been output since it was last started. A start may take long.
@@ -66,6 +73,7 @@ class Program {
     std::optional<cli::local::Process> current_;  // unset while a fault keeps the program down
     std::vector<cli::local::Process> replaced_;   // frozen or resumed; they are never restarted
     bool has_frozen_ = false;
+    Transactions frozen_transactions_;
     Clock::time_point started_at_;
     uint64_t outputs_at_start_ = 0;
     uint32_t instance_ = 0, exits_ = 0, hangs_ = 0;

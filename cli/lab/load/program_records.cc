@@ -109,6 +109,21 @@ void ProgramRecords::trim(const std::vector<base::Offset>& starts) {
     starts_ = starts;
 }
 
+bool ProgramRecords::is_trimmed(const ProgramInput& input) const {
+    return !starts_.empty() && input.offset < starts_[static_cast<size_t>(input.partition)];
+}
+
+void ProgramRecords::note_commits(const std::map<int32_t, base::Offset>& offsets, int64_t now_ns) {
+    const std::lock_guard lock(mutex_);
+    for (ProgramInput& input : seen_.inputs) {
+        const auto committed = offsets.find(input.partition);
+        if (committed != offsets.end() && input.offset >= 0 && input.offset < committed->second &&
+            !input.committed_ns && !is_trimmed(input) &&
+            newest_processed_.contains(input.partition))
+            input.committed_ns = now_ns;
+    }
+}
+
 void ProgramRecords::add_output(const cli::RecordView& record, int64_t now_ns) {
     constexpr size_t max_example_bytes = 300;
     const auto index = find_input(record);
@@ -131,9 +146,9 @@ bool ProgramRecords::has_processed(uint64_t inputs) const {
     std::set<int32_t> reached;
     for (uint64_t i = inputs; i-- > 0 && std::ssize(reached) < setup_.partitions;) {
         const int32_t partition = seen_.inputs[i].partition;
+        if (!reached.insert(partition).second || seen_.inputs[i].committed_ns) continue;
         const auto newest = newest_processed_.find(partition);
         if (newest == newest_processed_.end() || newest->second < i) return false;
-        reached.insert(partition);
     }
     return true;
 }
@@ -146,9 +161,7 @@ ProgramRecords::Progress ProgramRecords::progress() const {
 ProgramRecords::Seen ProgramRecords::seen() const {
     const std::lock_guard lock(mutex_);
     Seen out = seen_;
-    for (ProgramInput& input : out.inputs)
-        input.is_trimmed =
-            !starts_.empty() && input.offset < starts_[static_cast<size_t>(input.partition)];
+    for (ProgramInput& input : out.inputs) input.is_trimmed = is_trimmed(input);
     return out;
 }
 

@@ -55,6 +55,9 @@ class ProgramRecords {
     std::optional<uint64_t> find_input(const cli::RecordView&) const;
     /// The inputs below these offsets, by partition, have been deleted.
     void trim(const std::vector<base::Offset>& starts);
+    /// The program has committed these offsets, by partition. That proves nothing about trimmed
+    /// inputs, or about a partition without any output.
+    void note_commits(const std::map<int32_t, base::Offset>& offsets, int64_t now_ns);
 
     void add_output(const cli::RecordView&, int64_t now_ns);
     /// Whether the program has reached or passed, in each partition, the last of that many inputs.
@@ -67,6 +70,7 @@ class ProgramRecords {
     /// Its partition is set, and is the one that Java's producer would choose for its key.
     cli::InputRecord plain_input(uint64_t index) const;
     base::Status check_template(size_t line) const;
+    bool is_trimmed(const ProgramInput&) const;
 
     const Setup setup_;
     mutable std::mutex mutex_;  // guards the members below

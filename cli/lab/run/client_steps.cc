@@ -14,6 +14,8 @@ namespace {
 constexpr double hang_seconds = 20;
 /// A program that does not keep the order may still write earlier records after the last ones.
 constexpr double last_output_seconds = 2;
+/// How often the lab reads the program's committed offsets while it waits.
+constexpr double look_interval_seconds = 1;
 
 }  // namespace
 
@@ -27,7 +29,22 @@ base::Status Conductor::inject_at_clients(const Instruction& line) {
     screen_.note(line.text);
     base::Status done = perform(request);
     active_.push_back({.request = std::move(request), .step = step, .done = done.ok()});
-    return done;
+    return done.ok() && line.verb == Verb::replace_program ? wait_for_takeover() : done;
+}
+
+/// The frozen instance's transaction may hide the new one's output, but not its offsets. If that
+/// transaction has offsets too, the new instance can't even begin.
+base::Status Conductor::wait_for_takeover() {
+    constexpr double timeout_seconds = 15;
+    const auto before = program_->note_commits();
+    double looked_at = recorder_.now();
+    const auto has_committed = [&] {
+        if (recorder_.now() - looked_at < look_interval_seconds) return false;
+        looked_at = recorder_.now();
+        return program_->note_commits() > before;
+    };
+    const base::Status waited = wait_until(has_committed, timeout_seconds, "");
+    return absl::IsDeadlineExceeded(waited) ? base::ok() : waited;
 }
 
 base::Status Conductor::supervise_program() {
@@ -40,19 +57,32 @@ base::Status Conductor::supervise_program() {
 
 base::Status Conductor::wait_until_processed(uint64_t inputs, double seconds) {
     const load::ProgramRecords& records = program_->records();
+    RETURN_IF_ERROR(program_->expire_frozen_transactions());
     const auto before = records.progress();
     uint64_t outputs = before.outputs, advances = before.advances;
-    double progress_at = recorder_.now(), advanced_at = -hang_seconds;
-    const auto is_processed = [&] { return records.has_processed(inputs); };
+    double progress_at = recorder_.now(), advanced_at = -hang_seconds, began_at = progress_at;
+    // A program may go on committing the inputs of a partition for which it writes nothing.
+    double look_at = recorder_.now() + hang_seconds / 2;
+    const auto is_processed = [&] {
+        if (recorder_.now() >= look_at) {
+            program_->note_commits();
+            look_at = recorder_.now() + look_interval_seconds;
+        }
+        return records.has_processed(inputs);
+    };
     const auto is_processed_or_hangs = [&] {
         const auto now = records.progress();
         if (std::exchange(outputs, now.outputs) != now.outputs) progress_at = recorder_.now();
+        if (advances == before.advances) began_at = recorder_.now();
         if (std::exchange(advances, now.advances) != now.advances) advanced_at = recorder_.now();
         return is_processed() ||
                (program_->has_started() && recorder_.now() - progress_at > hang_seconds);
     };
     const std::string what = "the program has not processed its input";
     base::Status waited = wait_until(is_processed_or_hangs, seconds, what);
+    // The time that the program took to start says nothing about its speed.
+    if (absl::IsDeadlineExceeded(waited) && advances > before.advances)
+        waited = wait_until(is_processed_or_hangs, began_at + seconds - recorder_.now(), what);
     if (!waited.ok() && !absl::IsDeadlineExceeded(waited)) return waited;
     if (is_processed()) return base::ok();
     if (outputs == 0) return explain_silent_program(seconds);
@@ -84,7 +114,9 @@ base::Status Conductor::explain_silent_program(double seconds) const {
     if (progress.unmatched == 0)
         return base::precondition(absl::StrCat(
             "the program has committed no record to ", topic, " within ", std::lround(seconds),
-            " s. It must read the brokers from KAFKA_BOOTSTRAP_SERVERS", program_->log_tail()));
+            " s. Check that it uses the topics of --input and --output, and the brokers in "
+            "KAFKA_BOOTSTRAP_SERVERS",
+            program_->log_tail()));
     return base::precondition(
         absl::StrCat("no record of ", topic, " has the ", records.setup().match.text(),
                      " of an input. The first has ", cli::displayable(progress.first_unmatched),

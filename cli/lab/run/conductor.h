@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/cluster/topics.h"
 #include "cli/lab/cluster/watch.h"
 #include "cli/lab/faults/fault_log.h"
 #include "cli/lab/faults/program.h"
@@ -37,8 +38,9 @@ class Conductor {
     static base::Status check_actions(const Scenario&, const Target&);
     /// Checks that the brokers, zones and partitions that the scenario names exist. Returns
     /// kFailedPrecondition otherwise, with a list of those that do.
-    static base::Status check_selectors(const Scenario&, const std::vector<Watch::Broker>&,
-                                        cli::KafkaClient&);
+    static base::Status check_selectors(const Scenario&,
+                                        const std::vector<cli::NewTopic>& own_topics,
+                                        const std::vector<Watch::Broker>&, cli::KafkaClient&);
     /// After run(), once the input has ended. Its errors are those of run().
     base::Status wait_for_last_outputs();
     const std::vector<Step>& steps() const { return steps_; }
@@ -129,6 +131,7 @@ class Conductor {
     /// Injects an aimed fault, or one of the program.
     base::Status inject_at_clients(const Instruction&);
     base::Status supervise_program();
+    base::Status wait_for_takeover();
     /// Waits until the program has processed that many inputs, and restarts it once if it hangs.
     base::Status wait_until_processed(uint64_t inputs, double seconds);
     base::Status explain_silent_program(double seconds) const;

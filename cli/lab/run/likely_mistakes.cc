@@ -46,8 +46,7 @@ const char* mistake_of_missing(const Exposure& exposure) {
                "result of each send before the commit; flush() alone does not report it.";
     if (exposure.ends_program || exposure.replaces_program)
         return "The program commits its input before the output is acknowledged, as automatic "
-               "commits do. Set enable.auto.commit=false, and commit after the sends have "
-               "succeeded.";
+               "commits do. Wait until the sends have succeeded, and commit only then.";
     if (exposure.disturbs_commit)
         return "The program reads on after it has aborted a transaction. Seek back to the "
                "committed offsets first.";

@@ -44,6 +44,11 @@ class ProgramResults {
         : episodes_(episodes_of(scenario, run.steps)), seen_(seen), run_(run) {}
 
     void add(const OutputFinding& finding, double at) {
+        // A program that works in parallel may still have had the record at the first fault.
+        constexpr double max_overtaking_seconds = 3;
+        if (run_.program.allows_any_order && finding.anomaly == OutputAnomaly::missing &&
+            episodes_.size() > 1 && at > episodes_[1].from - max_overtaking_seconds)
+            at = std::max(at, episodes_[1].from);
         const auto next =
             std::ranges::upper_bound(episodes_, std::max(at, 0.0), {}, &Episode::from);
         const Episode& episode = *std::prev(next);

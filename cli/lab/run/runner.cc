@@ -130,7 +130,9 @@ class Runner {
         ASSIGN_OR_RETURN(const auto metadata, client.metadata(std::vector<std::string>{}));
         brokers_.insert(brokers_.end(), metadata.brokers.begin(), metadata.brokers.end());
         std::ranges::sort(brokers_, {}, &Watch::Broker::node_id);
-        RETURN_IF_ERROR(Conductor::check_selectors(scenario_, brokers_, client));
+        const auto own_topics =
+            settings_.program ? topics_ : topics_for(scenario_, load_topic_alias, false);
+        RETURN_IF_ERROR(Conductor::check_selectors(scenario_, own_topics, brokers_, client));
         if (settings_.against) announce_plan();
         run_.scenario = scenario_.name;
         run_.text = scenario_.text;
@@ -349,6 +351,7 @@ class Runner {
         load_->stop_sending();
         if (ending_.status.ok()) ending_.status = conductor.wait_for_last_outputs();
         ending_.status.Update(program_->execute(FaultAction::stop_program));
+        program_->note_commits();
     }
 
     base::Status read_everything() {

@@ -17,6 +17,9 @@ namespace lab {
 /// The brokers, if the lab starts them.
 LocalCluster::Setup brokers_for(const Scenario&, uint64_t seed);
 
+/// The name of the load's topic in scenarios, whatever its name in the cluster.
+inline constexpr const char* load_topic_alias = "lab";
+
 /// The topics of the load. The lab watches the first one, whose name is the prefix of the others.
 /// `is_external` overrides cluster defaults that could delete records.
 std::vector<cli::NewTopic> topics_for(const Scenario&, const std::string& first, bool is_external);

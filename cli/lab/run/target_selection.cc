@@ -59,9 +59,6 @@ base::Result<std::vector<int32_t>> brokers_named(const BrokerSelector& selector,
     }
 }
 
-/// The name of the load's topic in scenarios, whatever its name in the cluster.
-constexpr const char* load_topic_alias = "lab";
-
 struct NamedPartition {
     std::string topic;
     size_t index = 0;
@@ -97,11 +94,11 @@ base::Result<int32_t> fetch_leader(cli::KafkaClient& client, const NamedPartitio
     return -1;
 }
 
-base::Status find_partition(const Scenario& scenario, const std::string& name,
+base::Status find_partition(const std::vector<cli::NewTopic>& own_topics, const std::string& name,
                             cli::KafkaClient& client) {
     ASSIGN_OR_RETURN(const NamedPartition named, named_partition(name));
     // The load's topics are created later.
-    for (const cli::NewTopic& own : topics_for(scenario, load_topic_alias, false))
+    for (const cli::NewTopic& own : own_topics)
         if (own.name == named.topic) return check_index(named, static_cast<size_t>(own.partitions));
     return fetch_leader(client, named).status();
 }
@@ -109,6 +106,7 @@ base::Status find_partition(const Scenario& scenario, const std::string& name,
 }  // namespace
 
 base::Status Conductor::check_selectors(const Scenario& scenario,
+                                        const std::vector<cli::NewTopic>& own_topics,
                                         const std::vector<Watch::Broker>& brokers,
                                         cli::KafkaClient& client) {
     for (const Instruction& one : scenario.instructions)
@@ -117,7 +115,7 @@ base::Status Conductor::check_selectors(const Scenario& scenario,
                 selector.kind == BrokerSelector::Kind::zone)
                 RETURN_IF_ERROR(brokers_named(selector, brokers).status());
             if (selector.kind == BrokerSelector::Kind::leader && !selector.name.empty())
-                RETURN_IF_ERROR(find_partition(scenario, selector.name, client));
+                RETURN_IF_ERROR(find_partition(own_topics, selector.name, client));
         }
     return base::ok();
 }
@@ -169,7 +167,7 @@ base::Result<std::vector<int32_t>> Conductor::leader(const std::string& partitio
     }
     ASSIGN_OR_RETURN(const NamedPartition named, named_partition(partition));
     int32_t found = -1;
-    if (named.topic == load_topic_alias) {
+    if (named.topic == load_topic_alias && program_ == nullptr) {
         found = states[named.index].leader;  // check_selectors() has checked the index
     } else {
         const cli::Interruption interruption([this] { return signals_.wait({}).has_value(); });

@@ -134,7 +134,7 @@ base::Result<BrokerSelector> parse_selector(Words& words) {
 
 class Parser {
   public:
-    Parser(std::string_view name, std::string text) {
+    Parser(std::string_view name, std::string text, Scenario defaults) : out_(std::move(defaults)) {
         out_.name = name;
         out_.text = std::move(text);
     }
@@ -472,8 +472,9 @@ bool Scenario::has(Verb verb) const {
     return std::ranges::count(instructions, verb, &Instruction::verb) > 0;
 }
 
-base::Result<Scenario> parse_scenario(std::string_view name, std::string_view text) {
-    return Parser(name, plain_text(text)).run();
+base::Result<Scenario> parse_scenario(std::string_view name, std::string_view text,
+                                      Scenario defaults) {
+    return Parser(name, plain_text(text), std::move(defaults)).run();
 }
 
 }  // namespace lab

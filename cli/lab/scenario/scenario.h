@@ -216,7 +216,8 @@ struct Scenario {
 };
 
 /// Parses a scenario. Each error names its line and what is valid there. See docs/lab.md.
-base::Result<Scenario> parse_scenario(std::string_view name, std::string_view text);
+base::Result<Scenario> parse_scenario(std::string_view name, std::string_view text,
+                                      Scenario defaults = {});
 
 /// A built-in scenario.
 struct ReadyScenario {

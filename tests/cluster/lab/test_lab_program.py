@@ -10,6 +10,28 @@ from tests.support.lab_program import BROKEN, EXAMPLES, REGISTRY_FAULT, WITH_SCH
 SHORT = "wait until processed\naim close after Produce topic={output}\nheal\nwait until processed\n"
 SOUND = (sys.executable, EXAMPLES / "billing.py")
 FAULTY = (sys.executable, EXAMPLES / "billing_faulty.py")
+EARLIEST = '"auto.offset.reset": "earliest", "group.id"'
+# Each instance has its own transactional id, and commits no group metadata. A transaction is open nearly all the time.
+UNFENCED = """
+import os, time
+from confluent_kafka import Consumer, Producer
+brokers = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
+group = {**brokers, "group.id": "billing", "enable.auto.commit": False, "auto.offset.reset": "earliest"}
+consumer, anonymous = Consumer(group), Consumer(group).consumer_group_metadata()
+producer = Producer({**brokers, "transactional.id": os.environ["LAB_INSTANCE"]})
+producer.init_transactions()
+consumer.subscribe(["orders"])
+while True:
+    if orders := consumer.consume(1000, 0.02):
+        offsets = [one for one in consumer.position(consumer.assignment()) if one.offset >= 0]
+        producer.begin_transaction()
+        for order in orders:
+            producer.produce("invoices", key=order.key())
+        producer.flush()
+        time.sleep(2)
+        producer.send_offsets_to_transaction(offsets, anonymous)
+        producer.commit_transaction()
+"""
 
 
 def test_a_sound_program_passes_all_faults(tmp_path):
@@ -61,7 +83,8 @@ def test_at_least_once_allows_duplicates_of_records_that_a_field_matches(tmp_pat
     (SOUND, [], "aim hold before ShareFetch\nwait until it shows, at most 1s\n", "had no effect"),
     (SOUND, ["--match", "value"], None, "none of key, header:NAME"),
     (SOUND, [*WITH_SCHEMA, "--match", "field:id"], None, "reads only JSON"),
-    (SOUND, [], "transactions\nload 1s\n", "can't have `transactions`")], ids=range(6))
+    (SOUND, [], "aim close after Produce topic={ouput}\n", "only {input} and {output}"),
+    (SOUND, [], "transactions\nload 1s\n", "can't have `transactions`")], ids=range(7))
 def test_a_run_that_proves_nothing_is_inconclusive(tmp_path, program, options, scenario, message):
     result, _ = lab_test(tmp_path, program, *options, scenario=scenario)
     assert result.code == USAGE and message in result.err, result
@@ -72,6 +95,20 @@ def test_a_slow_program_is_not_called_stuck(tmp_path):
     result, _ = lab_test(tmp_path, (sys.executable, "-c", slow),
                          scenario="wait until processed\nload 2s\nwait until processed, at most 3s\n")
     assert result.code == USAGE and "Send fewer, with --rate" in result.err, result
+
+
+def test_inputs_that_are_committed_without_output_are_missing(tmp_path):
+    source = FAULTY[1].read_text(encoding="utf-8").replace('"billing"', '"billing", "auto.commit.interval.ms": 200')
+    dropping = source.replace("not order.error()", "not order.error() and (order.partition() or order.offset() < 150)")
+    result, report = lab_test(tmp_path, (sys.executable, "-c", dropping.replace('"group.id"', EARLIEST)),
+                              scenario="wait until processed\nload 6s\nwait until processed\n")
+    assert result.code == BROKEN and report["program"]["missing"] > 0, result
+
+
+def test_a_zombie_that_nothing_fences_doubles_its_transaction(tmp_path):
+    result, report = lab_test(tmp_path, (sys.executable, "-c", UNFENCED), scenario=usual_faults("The program freezes"))
+    assert result.code == BROKEN, result
+    assert "fences it" in faults_with(report, "doubled")["replace the program"]
 
 
 def test_records_need_a_number(tmp_path):
