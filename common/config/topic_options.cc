@@ -98,7 +98,7 @@ std::vector<Option> records() {
             .or_else("message.max.bytes"),
         int32("max.decompressed.message.bytes", 2'147'483'639,
               "Largest record that a producer may send in a compressed batch, once decompressed. "
-              "A whole batch is limited to 64 MiB in any case.")
+              "A whole batch is limited to 64 MiB, or to max.message.bytes up to 256 MiB.")
             .at_least(1)
             .or_else("max.decompressed.message.bytes"),
         string("compression.type", "producer",
