@@ -29,8 +29,7 @@ TEST(Features, ANewClusterHasTheNewestLevelsThatAllItsNodesSupport) {
     EXPECT_EQ(founding_levels({}), (Levels{{kMetadataVersion, 14},
                                            {kTransactionVersion, 2},
                                            {kGroupVersion, 1},
-                                           {kShareVersion, 2},
-                                           {kStreamsVersion, 1}}));
+                                           {kShareVersion, 2}}));
     EXPECT_EQ(founding_levels({supported_features(), features_of_first_release()}),
               (Levels{{kMetadataVersion, 2}}));
 }
