@@ -15,7 +15,7 @@ constexpr double hang_seconds = 20;
 /// A program that does not keep the order may still write earlier records after the last ones.
 constexpr double last_output_seconds = 2;
 /// How often the lab reads the program's committed offsets while it waits.
-constexpr double look_interval_seconds = 1;
+constexpr double poll_interval_seconds = 1;
 
 }  // namespace
 
@@ -37,10 +37,10 @@ base::Status Conductor::inject_at_clients(const Instruction& line) {
 base::Status Conductor::wait_for_takeover() {
     constexpr double timeout_seconds = 15;
     const auto before = program_->note_commits();
-    double looked_at = recorder_.now();
+    double polled_at = recorder_.now();
     const auto has_committed = [&] {
-        if (recorder_.now() - looked_at < look_interval_seconds) return false;
-        looked_at = recorder_.now();
+        if (recorder_.now() - polled_at < poll_interval_seconds) return false;
+        polled_at = recorder_.now();
         return program_->note_commits() > before;
     };
     const base::Status waited = wait_until(has_committed, timeout_seconds, "");
@@ -62,11 +62,11 @@ base::Status Conductor::wait_until_processed(uint64_t inputs, double seconds) {
     uint64_t outputs = before.outputs, advances = before.advances;
     double progress_at = recorder_.now(), advanced_at = -hang_seconds, began_at = progress_at;
     // A program may go on committing the inputs of a partition for which it writes nothing.
-    double look_at = recorder_.now() + hang_seconds / 2;
+    double poll_at = recorder_.now() + hang_seconds / 2;
     const auto is_processed = [&] {
-        if (recorder_.now() >= look_at) {
+        if (recorder_.now() >= poll_at) {
             program_->note_commits();
-            look_at = recorder_.now() + look_interval_seconds;
+            poll_at = recorder_.now() + poll_interval_seconds;
         }
         return records.has_processed(inputs);
     };
