@@ -183,7 +183,8 @@ TEST_F(DeletedTopicsTest, TheOldestMakeRoomForTooManyPartitions) {
     remove("t", 1);
     base::TimestampMs now = 1;
     for (const char* name : {"c", "a", "d", "b"}) {
-        create(name, {1, 2}, static_cast<int32_t>(max_deleted_partitions / 4));
+        create(name, {2, static_cast<uint64_t>(now)},
+               static_cast<int32_t>(max_deleted_partitions / 4));
         remove(name, ++now);
     }
     expire(now);
@@ -194,7 +195,8 @@ TEST_F(DeletedTopicsTest, ATenantThatDeletesTooMuchLosesItsOwnTopics) {
     remove("t", 1);
     base::TimestampMs now = 1;
     for (const char* name : {"testc", "testa", "testd", "testb"}) {
-        create(name, {1, 2}, static_cast<int32_t>(max_deleted_partitions / 4));
+        create(name, {2, static_cast<uint64_t>(now)},
+               static_cast<int32_t>(max_deleted_partitions / 4));
         remove(name, ++now);
     }
     expire(now);

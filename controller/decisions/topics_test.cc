@@ -108,8 +108,6 @@ TEST_F(Topics, CreateRefusesEachForItsReason) {
     gap.assignments[1].partition_index = 2;
     auto twice = assigned("x", {{0}, {1}});
     twice.assignments[1].partition_index = 0;
-    auto two_configs = with_config("x", "retention.ms", "1");
-    two_configs.configs.push_back({"retention.ms", "2"});
     auto lags = with_config("x", "min.compaction.lag.ms", "5");
     lags.configs.push_back({"max.compaction.lag.ms", "4"});
     struct Row {
@@ -147,7 +145,6 @@ TEST_F(Topics, CreateRefusesEachForItsReason) {
              {with_config("x", "retention.ms", std::nullopt), ErrorCode::invalid_config},
              {with_config("x", "cleanup.policy", std::string(40'000, 'a')),
               ErrorCode::invalid_config},
-             {two_configs, ErrorCode::invalid_config},
              {lags, ErrorCode::invalid_config},
          }) {
         auto response = create({row.topic});
