@@ -4,6 +4,7 @@
 #include <string>
 
 #include "common/base/crc32c.h"
+#include "common/base/time.h"
 #include "services/backup/catalog.h"
 
 namespace backup {

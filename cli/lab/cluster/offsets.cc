@@ -2,9 +2,7 @@
 
 #include <algorithm>
 
-#include <algorithm>
 #include "cli/cluster/groups.h"
-
 #include "cli/cluster/offsets.h"
 
 namespace lab {
