@@ -25,12 +25,12 @@ def command(tmp_path_factory):
 
 @pytest.mark.parametrize("main", ["Billing", "StreamsBilling"])
 def test_a_sound_program_passes_all_faults(tmp_path, command, main):
-    result, _ = lab_test(tmp_path, [*command, main])
+    result, _ = lab_test(tmp_path, [*command, main], "--rate", 30)  # the JVM shares two cores with other tests
     assert result.code == OK, result
 
 
 def test_flush_does_not_report_a_failed_send(tmp_path, command):
-    result, report = lab_test(tmp_path, [*command, "FaultyBilling"])
+    result, report = lab_test(tmp_path, [*command, "FaultyBilling"], scenario=usual_faults("Some records fail"))
     assert result.code == BROKEN, result
     refusal = "aim fail TOPIC_AUTHORIZATION_FAILED before Produce topic=invoices times=3"
     assert "ignores delivery errors" in faults_with(report, "missing")[refusal]
