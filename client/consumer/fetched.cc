@@ -11,8 +11,6 @@ namespace client {
 
 namespace {
 
-// Per batch; the same limit as the brokers'.
-
 /// The size and format of the first batch.
 kafka::BatchPeek peek(const Pieces& batches) {
     std::array<std::byte, kafka::batch_peek_size> front;
