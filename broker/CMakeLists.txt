@@ -61,7 +61,7 @@ moldau_library(broker
         handlers/consumer_groups.cc
         handlers/links.cc
         handlers/describe_share_group_offsets.cc handlers/end_offsets.cc handlers/share_group_offsets.cc
-        handlers/share_groups.cc handlers/share_state_calls.cc
+        handlers/share_groups.cc handlers/share_state_calls.cc handlers/streams_groups.cc
         handlers/share_state.cc
         handlers/security.cc handlers/transactions.cc
         link/copier.cc link/copier_reports.cc link/links.cc link/network_peers.cc link/source.cc

@@ -189,8 +189,9 @@ Settings settings_from(const config::ServerProperties& properties, config::Confi
         out.single_endpoint ? 0 : count("max.incremental.fetch.session.cache.slots");
     out.fetch_max_bytes = static_cast<uint32_t>(view.broker_int("fetch.max.bytes"));
     out.auto_create_topics = view.broker_bool("auto.create.topics.enable");
-    out.consumer_protocol = config::lists_protocol(
-        view.broker("group.coordinator.rebalance.protocols").value.value_or(""), "consumer");
+    const auto protocols = view.broker("group.coordinator.rebalance.protocols").value.value_or("");
+    out.consumer_protocol = config::lists_protocol(protocols, "consumer");
+    out.streams_protocol = config::lists_protocol(protocols, "streams");
     out.groups = group_config(view);
     out.groups.short_heartbeat_intervals =
         out.differences.applies(config::Difference::heartbeat_intervals);

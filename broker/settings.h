@@ -114,6 +114,7 @@ struct Settings {
     uint32_t fetch_max_bytes = 55u << 20;  // fetch.max.bytes
     bool auto_create_topics = true;        // auto.create.topics.enable
     bool consumer_protocol = true;         // group.coordinator.rebalance.protocols
+    bool streams_protocol = true;
     groups::Config groups;
     transactions::Config transactions;
     share::state::Config share_coordinator;

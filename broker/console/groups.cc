@@ -125,7 +125,8 @@ void load_group(const Session& session, const std::string& name, GroupLoaded don
     if (name.size() > INT16_MAX) return done(base::invalid("the group's name is too long"));
     // Older brokers may not know the other APIs, unless the cluster has enabled them.
     auto types = kafka::group_types_to_try(metadata::consumer_groups_served(session.image()),
-                                           metadata::share_groups_served(session.image()));
+                                           metadata::share_groups_served(session.image()),
+                                           metadata::streams_groups_served(session.image()));
     auto on_found = [session,
                      done = std::move(done)](base::Result<kafka::GroupDescription> group) mutable {
         if (group.ok()) return load_offsets(session, {*std::move(group)}, std::move(done));

@@ -139,19 +139,21 @@ class ReaderSearch : public std::enable_shared_from_this<ReaderSearch> {
 
     void next() {
         if (batches_.empty()) return finish();
-        std::vector<std::string> committing, classic, consumer;
+        std::vector<std::string> committing, classic, consumer, streams;
         std::vector<std::string> shared;  // these have offsets in all partitions that they assign
         for (const auto& group : batches_.back()) {
             const bool is_shared = group.group_type == kafka::name(kafka::GroupType::share);
             (is_shared ? shared : committing).push_back(group.group_id);
             if (is_shared || group.group_state == "Empty") continue;
             const bool is_consumer = group.group_type == kafka::name(kafka::GroupType::consumer);
-            (is_consumer ? consumer : classic).push_back(group.group_id);
+            const bool is_streams = group.group_type == kafka::name(kafka::GroupType::streams);
+            (is_consumer ? consumer : is_streams ? streams : classic).push_back(group.group_id);
         }
         batches_.pop_back();
         pending_ = 1;  // until all are sent, because a request may fail at once
         search_offsets({.groups = committing});
         search_assignments(kafka::GroupType::classic, classic);
+        search_assignments(kafka::GroupType::streams, streams);
         if (metadata::consumer_groups_served(session_.image()))
             search_assignments(kafka::GroupType::consumer, consumer);
         if (metadata::share_groups_served(session_.image()))

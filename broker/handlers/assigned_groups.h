@@ -1,4 +1,4 @@
-// The steps that the handlers of consumer groups and share groups have in common.
+// The steps that the handlers of consumer groups, share groups and streams groups have in common.
 #pragma once
 #include <algorithm>
 #include <optional>
@@ -7,6 +7,7 @@
 #include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
 #include "common/kafka/messages/group_common.h"
+#include "common/kafka/messages/streams_group_describe.h"
 #include "services/groups/coordinators.h"
 
 namespace broker::handlers {
@@ -25,6 +26,21 @@ bool reply_if_heartbeat_denied(const Call& call, const Request& request, Reply<R
     return false;
 }
 
+template <class DescribedGroup>
+void hide_group(DescribedGroup& group) {
+    group = {.error_code = kafka::ErrorCode::topic_authorization_failed,
+             .error_message = "The group has topics that the client may not describe.",
+             .group_id = group.group_id};
+}
+
+inline void hide_denied_topics(const Call& call, const kafka::Right& to_see,
+                               kafka::StreamsGroupDescribeResponse::DescribedGroup& group) {
+    if (!group.topology || !group.topology->subtopologies) return;
+    for (const auto& subtopology : *group.topology->subtopologies)
+        for (const std::string_view name : kafka::topics_of(subtopology))
+            if (authorize(call, to_see, name) != kafka::ErrorCode::none) return hide_group(group);
+}
+
 /// As in Kafka, a group that is assigned a denied topic is not described at all. A denied topic
 /// that is only subscribed to is left out.
 template <class DescribedGroup>
@@ -38,12 +54,7 @@ void hide_denied_topics(const Call& call, const kafka::Right& to_see, DescribedG
         bool denied = has_denied(member.assignment);
         if constexpr (requires { member.target_assignment; })
             denied = denied || has_denied(member.target_assignment);
-        if (denied) {
-            group = {.error_code = kafka::ErrorCode::topic_authorization_failed,
-                     .error_message = "The group has topics that the client may not describe.",
-                     .group_id = group.group_id};
-            return;
-        }
+        if (denied) return hide_group(group);
         std::erase_if(member.subscribed_topic_names,
                       [&](const auto& name) { return !is_authorized(call, to_see, name); });
     }

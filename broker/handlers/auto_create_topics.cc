@@ -44,13 +44,14 @@ void audit_auto_creation(const Call& call, const std::string& topic, kafka::Erro
                                     .details = {{"automatic", "true"}}});
 }
 
-void request_auto_creation(const CallPtr& call, const std::set<std::string>& names,
+void request_auto_creation(const CallPtr& call, CreatableTopics topics,
                            base::Function<void(std::map<std::string, kafka::Error>)> done) {
     kafka::CreateTopicsRequest request;
-    for (const auto& name : names) request.topics.push_back(creatable_topic(*call, name));
+    request.topics = std::move(topics);
     request.timeout_ms = 5'000;
-    const bool for_client = std::ranges::any_of(names, [](const std::string& name) {
-        return metadata::topic_policy(name).creation == metadata::TopicPolicy::Creation::by_client;
+    const bool for_client = std::ranges::any_of(request.topics, [](const auto& topic) {
+        return metadata::topic_policy(topic.name).creation ==
+               metadata::TopicPolicy::Creation::by_client;
     });
     handlers::ask_controller(
         call, std::move(request),
@@ -79,14 +80,16 @@ bool is_awaited_by_registry(const Call& call, const std::string& name) {
 }
 
 /// As in Kafka, only one creation per topic is in flight, however often clients name it.
-void auto_create_in_background(const CallPtr& call, const std::set<std::string>& names) {
+void auto_create_in_background(const CallPtr& call, CreatableTopics topics) {
     constexpr size_t max_topics = 1000;
     auto& creating = call->local.auto_creating;
     std::set<std::string> added;
-    for (const auto& name : names)
-        if (creating.size() < max_topics && creating.insert(name).second) added.insert(name);
+    std::erase_if(topics, [&](const auto& topic) {
+        return creating.size() >= max_topics || !creating.insert(topic.name).second;
+    });
+    for (const auto& topic : topics) added.insert(topic.name);
     if (added.empty()) return;
-    request_auto_creation(call, added, [&creating, added](const auto&) {
+    request_auto_creation(call, std::move(topics), [&creating, added](const auto&) {
         for (const auto& name : added) creating.erase(name);
     });
 }
@@ -95,10 +98,18 @@ void auto_create_in_background(const CallPtr& call, const std::set<std::string>&
 
 void auto_create_topics(const CallPtr& call, const std::set<std::string>& names,
                         base::Function<void(std::map<std::string, kafka::Error>)> done) {
+    CreatableTopics topics;
+    for (const auto& name : names) topics.push_back(creatable_topic(*call, name));
+    auto_create_topics_as(call, std::move(topics), std::move(done));
+}
+
+void auto_create_topics_as(const CallPtr& call, CreatableTopics topics,
+                           base::Function<void(std::map<std::string, kafka::Error>)> done) {
     // A link never copies into a topic that it has not created.
     std::map<std::string, kafka::Error> refused;
-    std::set<std::string> allowed;
-    for (const auto& name : names) {
+    CreatableTopics allowed;
+    for (auto& topic : topics) {
+        const std::string& name = topic.name;
         if (const auto link = links::link_that_selects(*call->local.image, name))
             refused[name] = {kafka::ErrorCode::unknown_topic_or_partition,
                              "not created automatically, as link " + link->name +
@@ -107,7 +118,7 @@ void auto_create_topics(const CallPtr& call, const std::set<std::string>& names,
             refused[name] = {kafka::ErrorCode::unknown_topic_or_partition,
                              "not created automatically, as the schema registry needs this name "
                              "(schema.registry.topic)"};
-        else allowed.insert(name);
+        else allowed.push_back(std::move(topic));
     }
     if (allowed.empty()) return done(std::move(refused));
     auto finish = [refused = std::move(refused),
@@ -118,8 +129,8 @@ void auto_create_topics(const CallPtr& call, const std::set<std::string>& names,
     // Waiting for an absent controller would hold up the connection's later responses.
     const bool waits = differs(*call, config::Difference::wait_for_new_topic) &&
                        in_session(*call) && call->services.controller.controller_id() >= 0;
-    if (waits) return request_auto_creation(call, allowed, std::move(finish));
-    auto_create_in_background(call, allowed);
+    if (waits) return request_auto_creation(call, std::move(allowed), std::move(finish));
+    auto_create_in_background(call, std::move(allowed));
     finish({});
 }
 

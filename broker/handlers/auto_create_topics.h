@@ -2,10 +2,12 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "broker/requests/call.h"
 #include "common/base/function.h"
 #include "common/kafka/errors.h"
+#include "common/kafka/messages/create_topics.h"
 
 namespace broker {
 
@@ -17,5 +19,10 @@ namespace broker {
 /// While no controller is reachable it runs at once, without errors.
 void auto_create_topics(const CallPtr&, const std::set<std::string>& names,
                         base::Function<void(std::map<std::string, kafka::Error>)> done);
+
+using CreatableTopics = std::vector<kafka::CreateTopicsRequest::CreatableTopic>;
+/// The same for topics with their own partitions and configs.
+void auto_create_topics_as(const CallPtr&, CreatableTopics,
+                           base::Function<void(std::map<std::string, kafka::Error>)> done);
 
 }  // namespace broker

@@ -18,6 +18,7 @@
 #include "common/base/ids.h"
 #include "common/io/turns.h"
 #include "common/kafka/findings.h"
+#include "common/kafka/group_type.h"
 #include "common/kafka/messages/balance.h"
 #include "services/share/leader/stats.h"
 
@@ -85,7 +86,7 @@ struct ShardFigures {
     std::vector<Position> positions;
     size_t left_out = 0;  // groups and positions beyond
     GroupCounts group_counts;
-    std::array<uint64_t, 3> rebalances = {};  // completed ones, indexed by groups::GroupType
+    std::array<uint64_t, kafka::group_type_names.size()> rebalances = {};  // completed, by type
     TransactionFigures transactions;
     share::LeaderStats shares;
     LinkFiguresByName links;

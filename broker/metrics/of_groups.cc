@@ -33,6 +33,8 @@ void add_group_counts(const Scrape& s, Samples& to) {
     for (const char* state : {"Empty", "Assigning", "Reconciling", "Stable"})
         all[{"consumer", state}] = 0;
     for (const char* state : {"Empty", "Stable"}) all[{"share", state}] = 0;
+    for (const char* state : {"Empty", "NotReady", "Assigning", "Reconciling", "Stable"})
+        all[{"streams", state}] = 0;
     for (const auto& shard : s.shards)
         for (const auto& [kind, count] : shard->group_counts) all[kind] += count;
     for (const auto& [kind, count] : all)
@@ -52,7 +54,7 @@ std::vector<Metric> group_totals() {
          Kind::gauge,
          "groups",
          {"protocol", "state"},
-         "Groups by type (classic, consumer or share) and state.",
+         "Groups by type (classic, consumer, share or streams) and state.",
          add_group_counts},
         {"kafka_server_groupcoordinatormetrics_group_completed_rebalance_total",
          Kind::counter,
@@ -72,6 +74,12 @@ std::vector<Metric> group_totals() {
          {},
          "Completed rebalances of share groups.",
          add_rebalances<groups::GroupType::share>},
+        {"kafka_server_groupcoordinatormetrics_streams_group_rebalance_total",
+         Kind::counter,
+         "rebalances",
+         {},
+         "Completed rebalances of streams groups.",
+         add_rebalances<groups::GroupType::streams>},
     };
 }
 

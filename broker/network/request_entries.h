@@ -68,8 +68,8 @@ class RepeatFilter {
             for (auto& group : request.groups)
                 if (group.topics) filter_partitions(*group.topics);
         } else if constexpr (key == describe_groups || key == consumer_group_describe ||
-                             key == share_group_describe || key == describe_transactions ||
-                             key == describe_share_group_offsets) {
+                             key == share_group_describe || key == streams_group_describe ||
+                             key == describe_transactions || key == describe_share_group_offsets) {
             filter_names(request.*Sliced<Request>::entries);
         }
     }

@@ -17,6 +17,7 @@ RequestLimits base_limits(kafka::ApiKey key) {
         case describe_groups:
         case consumer_group_describe:
         case share_group_describe:
+        case streams_group_describe:
         case describe_transactions:
         case delete_groups:
             return {100'000, {16 * kMiB, 100'000}};
@@ -26,6 +27,7 @@ RequestLimits base_limits(kafka::ApiKey key) {
         // Some clients keep requesting every topic that they have ever used.
         case metadata:
         case sync_group:
+        case streams_group_heartbeat:
         case describe_user_scram_credentials:
             return {40'000, {8 * kMiB, 40'000}};
         // Each record that was delivered may have an acknowledgement of its own.

@@ -35,6 +35,7 @@
 #include "common/kafka/messages/share_acknowledge.h"
 #include "common/kafka/messages/share_fetch.h"
 #include "common/kafka/messages/share_group_heartbeat.h"
+#include "common/kafka/messages/streams_group_heartbeat.h"
 #include "common/kafka/messages/sync_group.h"
 #include "common/kafka/messages/txn_offset_commit.h"
 #include "common/kafka/messages/write_txn_markers.h"
@@ -213,6 +214,7 @@ OF_ONE_GROUP(Heartbeat)
 OF_ONE_GROUP(LeaveGroup)
 OF_ONE_GROUP(ConsumerGroupHeartbeat)
 OF_ONE_GROUP(ShareGroupHeartbeat)
+OF_ONE_GROUP(StreamsGroupHeartbeat)
 OF_ONE_GROUP(AlterShareGroupOffsets)
 OF_ONE_GROUP(DeleteShareGroupOffsets)
 OF_ONE_GROUP(OffsetCommit)

@@ -88,6 +88,8 @@
     X(list_transactions, reads, ListTransactions)                           \
     X(consumer_group_describe, reads, ConsumerGroupDescribe)                \
     X(share_group_describe, reads, ShareGroupDescribe)                      \
+    X(streams_group_heartbeat, changes, StreamsGroupHeartbeat)              \
+    X(streams_group_describe, reads, StreamsGroupDescribe)                  \
     X(initialize_share_group_state, changes, InitializeShareGroupState)     \
     X(read_share_group_state, changes, ReadShareGroupState)                 \
     X(write_share_group_state, changes, WriteShareGroupState)               \

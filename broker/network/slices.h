@@ -18,6 +18,7 @@
 #include "common/kafka/messages/find_coordinator.h"
 #include "common/kafka/messages/offset_fetch.h"
 #include "common/kafka/messages/share_group_describe.h"
+#include "common/kafka/messages/streams_group_describe.h"
 
 namespace broker {
 
@@ -36,6 +37,7 @@ MOLDAU_SLICED(FindCoordinator, coordinator_keys, coordinators, 1000);
 MOLDAU_SLICED(DescribeGroups, groups, groups, 1000);
 MOLDAU_SLICED(ConsumerGroupDescribe, group_ids, groups, 1000);
 MOLDAU_SLICED(ShareGroupDescribe, group_ids, groups, 1000);
+MOLDAU_SLICED(StreamsGroupDescribe, group_ids, groups, 1000);
 MOLDAU_SLICED(DescribeTransactions, transactional_ids, transaction_states, 1000);
 MOLDAU_SLICED(DeleteGroups, groups_names, results, 1000);
 MOLDAU_SLICED(OffsetFetch, groups, groups, 1000);

@@ -29,6 +29,9 @@ class ImageCluster final : public groups::Cluster {
     const config::ShareGroupSettings& share_settings(std::string_view group) const override {
         return settings_.share(image_, group);
     }
+    const config::StreamsGroupSettings& streams_settings(std::string_view group) const override {
+        return settings_.streams(image_, group);
+    }
     std::optional<int64_t> offsets_retention_ms() const override;
     base::RetentionPause retention_pause() const override;
 

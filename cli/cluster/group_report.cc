@@ -39,6 +39,7 @@ Json group_member_json(const kafka::MemberDescription& member) {
             {"pattern", value_or_null(member.pattern)},
             {"partitions", assignment_json(member.partitions)},
             {"target", member.target ? assignment_json(*member.target) : Json()},
+            {"standby", assignment_json(member.standby)},
             {"status", member.status.empty() ? Json() : Json(member.status)}};
 }
 
@@ -75,9 +76,12 @@ void print_group_members(const kafka::GroupDescription& group) {
         if (member.instance_id) client += " (static: " + *member.instance_id + ")";
         if (member.protocol == kafka::GroupType::classic && group.type != kafka::GroupType::classic)
             client += " (classic)";
+        std::string partitions =
+            member.partitions.empty() ? "-" : kafka::partitions_text(member.partitions);
+        if (!member.standby.empty())
+            partitions += " (standby: " + kafka::partitions_text(member.standby) + ")";
         table.add({member.member_id, client, member.client_host, number_or_dash(member.epoch),
-                   member.partitions.empty() ? "-" : kafka::partitions_text(member.partitions),
-                   member.status.empty() ? "stable" : member.status});
+                   partitions, member.status.empty() ? "stable" : member.status});
     }
     table.print();
 }

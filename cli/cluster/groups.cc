@@ -61,7 +61,8 @@ base::Result<kafka::GroupDescription> describe_group(KafkaClient& client,
     auto found = run_operation<base::Result<kafka::GroupDescription>>(
         kafka_client::find_group, kafka_client::Coordinator{client.sender(*coordinator)}, group,
         kafka::group_types_to_try(coordinator->serves(kafka::ApiKey::consumer_group_describe),
-                                  coordinator->serves(kafka::ApiKey::share_group_describe)));
+                                  coordinator->serves(kafka::ApiKey::share_group_describe),
+                                  coordinator->serves(kafka::ApiKey::streams_group_describe)));
     if (kafka_client::kafka_error(found.status()).code == kafka::ErrorCode::group_id_not_found)
         return base::not_found("there is no group '" + group + "'\nTo see all: moldau group list");
     RETURN_IF_ERROR(check_operation(found.status(), "group '" + group + "'"));

@@ -148,8 +148,6 @@ class LinkChecker {
             by_type[group.group_type].push_back(group.group_id);
         add_for(by_type["share"], warning, "only the start offsets of share groups are copied",
                 "Records beyond them are delivered again, even if they were acknowledged.");
-        add_for(by_type["streams"], warning, "Moldau has no streams groups",
-                "Run these applications with group.protocol=classic here.");
     }
 
     void check_broker_options() {

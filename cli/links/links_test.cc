@@ -304,7 +304,7 @@ TEST(LinkCheck, WarnsOfFeaturesThatMoldauLacks) {
         .topics = {{.name = "orders",
                     .options = {{.name = "remote.storage.enable", .value = "true"},
                                 {.name = "retention.ms", .value = "5"}}}},
-        .groups = {{.group_id = "app", .group_type = "streams"}},
+        .groups = {{.group_id = "app", .group_type = "share"}},
         .broker_options = {{{.name = "authorizer.class.name", .value = "com.example.Ranger"},
                             {.name = "sasl.enabled.mechanisms", .value = "GSSAPI,PLAIN"}}}};
     const LinkCheck check = check_link(source, std::nullopt, settings_for({}));

@@ -276,6 +276,11 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why = "A few kilobytes can't exhaust a broker's memory",
      .test = "tests/cluster/protocol/test_costly_requests.py::"
              "test_the_decompressed_size_follows_max_message_bytes"},
+    {.name = "topology-size",
+     .what = "A streams group rejects a topology with more than 1,000 subtopologies, or with an id "
+             "of more than 15 bytes. With more than 100,000 tasks it assigns none",
+     .why = "Tasks are assigned on a shard, where other clients wait meanwhile",
+     .test = "services/groups/streams/layout_test.cc::SomeTopologiesAreInvalidInAnyCluster"},
     {.name = "pattern-size",
      .what = "A pattern of a subscription is rejected if it is longer than 24 KiB, or as costly to "
              "compile",

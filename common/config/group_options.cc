@@ -30,6 +30,9 @@ constexpr LimitedRow kLimitedRows[] = {
     {"share", "session.timeout.ms", 45'000, 45'000, 60'000, 1, kSessionDoc},
     {"share", "heartbeat.interval.ms", 5000, 5000, 15'000, 1, kHeartbeatDoc},
     {"share", "assignment.interval.ms", 1000, 0, 15'000, 0, kAssignmentDoc},
+    {"streams", "session.timeout.ms", 45'000, 45'000, 60'000, 1, kSessionDoc},
+    {"streams", "heartbeat.interval.ms", 5000, 5000, 15'000, 1, kHeartbeatDoc},
+    {"streams", "assignment.interval.ms", 1000, 0, 15'000, 0, kAssignmentDoc},
     {"share", "record.lock.duration.ms", 30'000, 15'000, 60'000, 1000,
      "A record that is neither acknowledged nor renewed for this long is released."},
     {"share", "delivery.count.limit", 5, 2, 10, 2,
@@ -68,19 +71,36 @@ std::vector<Option> share_group_options() {
     };
 }
 
+/// The default of each is the broker option whose name has "group." in front.
 std::vector<Option> streams_group_options() {
-    const char* const doc = "Configures a streams group.";
     return {
-        int32("streams.session.timeout.ms", 45'000, doc).between(int64_t{45'000}, int64_t{60'000}),
-        int32("streams.heartbeat.interval.ms", 5000, doc).between(int64_t{5000}, int64_t{15'000}),
-        int32("streams.assignment.interval.ms", 1000, doc).between(int64_t{0}, int64_t{15'000}),
-        int32("streams.num.standby.replicas", 0, doc).between(int64_t{0}, int64_t{2}),
-        int32("streams.num.warmup.replicas", 2, doc).between(int64_t{0}, int64_t{20}),
-        int32("streams.initial.rebalance.delay.ms", 3000, doc).at_least(0),
-        int32("streams.task.offset.interval.ms", 60'000, doc).at_least(15'000),
-        int64("streams.acceptable.recovery.lag", 10'000, doc).at_least(0),
-        list("streams.rack.aware.assignment.tags", "", doc),
-        string("streams.assignor.name", std::nullopt, doc),
+        int32("streams.num.standby.replicas", 0,
+              "Number of standby tasks for each task that has state.")
+            .at_least(0),
+        int32("streams.initial.rebalance.delay.ms", 3000,
+              "After the first member has joined an empty group, tasks are assigned only after "
+              "this time, so that more can join.")
+            .at_least(0),
+        int32("streams.task.offset.interval.ms", 60'000,
+              "Interval at which members report how far the state of their tasks has got.")
+            .at_least(15'000),
+    };
+}
+
+std::vector<Option> idle_streams_group_options() {
+    const char* const doc = "Configures a streams group.";
+    const char* const no_warmups = "no warm-up tasks are assigned, as in Kafka 4.4";
+    return {
+        int32("streams.num.warmup.replicas", 2, doc)
+            .between(int64_t{0}, int64_t{20})
+            .without_effect(no_warmups),
+        int64("streams.acceptable.recovery.lag", 10'000, doc)
+            .at_least(0)
+            .without_effect(no_warmups),
+        list("streams.rack.aware.assignment.tags", "", doc)
+            .without_effect("standby tasks are not placed by tags"),
+        string("streams.assignor.name", std::nullopt, doc)
+            .without_effect("sticky is the only assignor"),
     };
 }
 
@@ -90,8 +110,11 @@ base::OptionTable group_table() {
         all.push_back(int32(option_name(row, "", "."), row.fallback, row.doc)
                           .at_least(row.floor)
                           .or_else(option_name(row, "group.", ".")));
-    for (auto& option : streams_group_options())
-        all.push_back(std::move(option).without_effect("streams groups are not served"));
+    for (auto& option : streams_group_options()) {
+        const std::string of_broker = "group." + option.name;
+        all.push_back(std::move(option).or_else(of_broker));
+    }
+    for (auto& option : idle_streams_group_options()) all.push_back(std::move(option));
     for (const std::string type : {"consumer", "share", "streams"})
         all.push_back(boolean(type + ".assignor.offload.enable", true,
                               "Whether assignments are computed on another thread.")
@@ -105,7 +128,7 @@ std::vector<Option> group_type_options() {
         list("group.coordinator.rebalance.protocols", "classic,consumer,streams",
              "The protocols by which members may join groups. Without consumer, the consumer "
              "protocol is rejected, and Moldau's own clients use the classic one, which is always "
-             "enabled. Other entries have no effect."),
+             "enabled. Without streams, streams groups are rejected."),
         int32("group.consumer.max.size", INT32_MAX,
               "Maximum number of members in a group of the consumer protocol.")
             .at_least(1),
@@ -121,6 +144,11 @@ std::vector<Option> group_type_options() {
               "Interval at which subscription patterns are resolved again. New topics don't wait "
               "for it.")
             .at_least(10'000),
+        int32("group.streams.max.size", INT32_MAX, "Maximum number of members in a streams group.")
+            .at_least(1),
+        int32("group.streams.max.standby.replicas", 2,
+              "Maximum streams.num.standby.replicas that a group may set.")
+            .at_least(0),
         int32("group.share.max.size", 200, "Maximum number of members in a share group.")
             .at_least(1),
         int32("group.share.max.share.sessions", 2000,
@@ -179,6 +207,10 @@ const base::OptionTable& group_options() {
 std::vector<Option> group_broker_options() {
     std::vector<Option> all = group_type_options();
     for (auto& option : share_coordinator_options()) all.push_back(std::move(option));
+    for (auto& option : streams_group_options()) {
+        option.name.insert(0, "group.");
+        all.push_back(std::move(option));
+    }
     for (const auto& row : kLimitedRows) {
         const std::string of_group = option_name(row, "", ".");
         const auto scope = row.name == "assignment.interval.ms" ? base::OptionScope::cluster

@@ -15,16 +15,28 @@ namespace config {
 
 namespace {
 
-/// The broker option that limits a group option. `limit` is "min" or "max".
-std::string limit_of(std::string option, const std::string& limit) {
-    return "group." + option.insert(option.find('.') + 1, limit + ".");
+constexpr const char* kStandbyReplicas = "streams.num.standby.replicas";
+
+struct Limit {
+    std::string option;
+    int64_t value = 0;
+};
+
+/// The broker option that limits a group option, if there is one. `bound` is "min" or "max".
+std::optional<Limit> limit_of(const ConfigView& view, std::string option,
+                              const std::string& bound) {
+    if (option == kStandbyReplicas) option = "streams.standby.replicas";
+    const std::string name = "group." + option.insert(option.find('.') + 1, bound + ".");
+    if (broker_options().find(name) == nullptr) return std::nullopt;
+    return Limit{name, view.broker_int(name)};
 }
 
 int32_t limited(const ConfigView& view, std::string_view group, const std::string& option) {
     int64_t value = view.group_int(group, option);
-    if (view.group(group, option).source == ConfigSource::dynamic_group)
-        value = std::min(std::max(value, view.broker_int(limit_of(option, "min"))),
-                         view.broker_int(limit_of(option, "max")));
+    if (view.group(group, option).source == ConfigSource::dynamic_group) {
+        if (const auto min = limit_of(view, option, "min")) value = std::max(value, min->value);
+        if (const auto max = limit_of(view, option, "max")) value = std::min(value, max->value);
+    }
     return static_cast<int32_t>(value);
 }
 
@@ -118,6 +130,17 @@ ShareGroupSettings share_group_settings(const ConfigView& view, std::string_view
                 view.group_bool(group, "errors.deadletterqueue.copy.record.enable")};
 }
 
+StreamsGroupSettings streams_group_settings(const ConfigView& view, std::string_view group) {
+    const auto number = [&](std::string_view option) {
+        return static_cast<int32_t>(view.group_int(group, option));
+    };
+    return {.membership = membership_settings(view, group, "streams"),
+            .standby_replicas = limited(view, group, kStandbyReplicas),
+            .initial_rebalance_delay_ms = number("streams.initial.rebalance.delay.ms"),
+            .task_offset_interval_ms = number("streams.task.offset.interval.ms"),
+            .acceptable_recovery_lag = view.group_int(group, "streams.acceptable.recovery.lag")};
+}
+
 base::Status check_group_config(const ConfigView& view, const std::string& option,
                                 const std::string& value) {
     const auto invalid = [&](const std::string& why) {
@@ -128,15 +151,11 @@ base::Status check_group_config(const ConfigView& view, const std::string& optio
     if (option == "errors.deadletterqueue.topic.name" && value.starts_with("__"))
         return invalid("must not begin with __");
     int64_t number = 0;
-    const auto min = limit_of(option, "min"), max = limit_of(option, "max");
-    if (broker_options().find(min) == nullptr || !absl::SimpleAtoi(value, &number))
-        return base::ok();
-    if (number < view.broker_int(min))
-        return invalid("must be at least " + std::to_string(view.broker_int(min)) + " (" + min +
-                       ")");
-    if (number > view.broker_int(max))
-        return invalid("must be at most " + std::to_string(view.broker_int(max)) + " (" + max +
-                       ")");
+    if (!absl::SimpleAtoi(value, &number)) return base::ok();
+    if (const auto min = limit_of(view, option, "min"); min && number < min->value)
+        return invalid("must be at least " + std::to_string(min->value) + " (" + min->option + ")");
+    if (const auto max = limit_of(view, option, "max"); max && number > max->value)
+        return invalid("must be at most " + std::to_string(max->value) + " (" + max->option + ")");
     return base::ok();
 }
 

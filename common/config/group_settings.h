@@ -56,10 +56,21 @@ struct ShareGroupSettings {
     bool operator==(const ShareGroupSettings&) const = default;
 };
 
+struct StreamsGroupSettings {
+    MembershipSettings membership;
+    int32_t standby_replicas = 0;
+    int32_t initial_rebalance_delay_ms = 3000;
+    int32_t task_offset_interval_ms = 60'000;
+    int64_t acceptable_recovery_lag = 10'000;
+
+    bool operator==(const StreamsGroupSettings&) const = default;
+};
+
 /// Each call takes some microseconds; see metadata::GroupSettings. A group's own value that is
 /// outside the broker's limits counts as the nearest limit.
 ConsumerGroupSettings consumer_group_settings(const ConfigView&, std::string_view group);
 ShareGroupSettings share_group_settings(const ConfigView&, std::string_view group);
+StreamsGroupSettings streams_group_settings(const ConfigView&, std::string_view group);
 
 /// Whether a value of group.coordinator.rebalance.protocols lists the protocol, in any case.
 bool lists_protocol(std::string_view protocols, std::string_view protocol);

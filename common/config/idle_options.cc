@@ -30,8 +30,6 @@ std::vector<Option> idle_group_options() {
     std::vector<Option> out = {
         int32("group.coordinator.cached.buffer.max.bytes", 1'048'588, why).at_least(512 * 1024),
         int32("share.coordinator.cached.buffer.max.bytes", 1'048'588, why).at_least(512 * 1024),
-        int32("group.streams.assignment.interval.ms", 1000, "streams groups are not served")
-            .at_least(0),
     };
     for (const std::string kind : {"consumer", "share", "streams"})
         out.push_back(boolean("group." + kind + ".assignor.offload.enable", true, why));

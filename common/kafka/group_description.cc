@@ -39,7 +39,7 @@ GroupDescription group_heading(const Described& group, GroupType type) {
     out.state = group.group_state;
     if constexpr (requires { group.group_epoch; }) {
         out.protocol_type = name(type);
-        out.assignor = group.assignor_name;
+        out.assignor = std::optional<std::string>(group.assignor_name).value_or("");
         out.group_epoch = group.group_epoch;
         out.assignment_epoch = group.assignment_epoch;
     }
@@ -55,6 +55,8 @@ MemberDescription member_heading(const Member& member) {
     if constexpr (requires { member.member_epoch; }) {
         out.rack = member.rack_id;
         out.epoch = member.member_epoch;
+    }
+    if constexpr (requires { member.subscribed_topic_names; }) {
         out.topics = member.subscribed_topic_names;
         std::ranges::sort(out.topics);
         out.partitions = sorted_partitions(member.assignment);
@@ -122,6 +124,22 @@ std::string consumer_status(const MemberDescription& member, const GroupDescript
     return clauses.empty() ? epoch_status(member, group) : absl::StrJoin(clauses, "; ");
 }
 
+using Subtopologies = std::vector<StreamsGroupDescribeResponse::Subtopology>;
+
+TopicPartitions task_partitions(const std::vector<StreamsTaskIds>& tasks,
+                                const Subtopologies& subtopologies) {
+    TopicPartitions out;
+    for (const auto& [id, partitions] : tasks) {
+        const auto found =
+            std::ranges::find(subtopologies, id, &Subtopologies::value_type::subtopology_id);
+        if (found == subtopologies.end()) continue;
+        for (const std::string_view topic : input_topics(*found))
+            for (const int32_t index : partitions) out.emplace_back(topic, index);
+    }
+    std::ranges::sort(out);
+    return out;
+}
+
 std::string classic_status(const std::string& state) {
     if (state == "PreparingRebalance") return "waits until all members have rejoined";
     if (state == "CompletingRebalance") return "waits for the leader's assignment";
@@ -129,11 +147,6 @@ std::string classic_status(const std::string& state) {
 }
 
 }  // namespace
-
-std::string_view name(GroupType type) {
-    if (type == GroupType::classic) return "classic";
-    return type == GroupType::consumer ? "consumer" : "share";
-}
 
 GroupDescription group_description(const DescribeGroupsResponse::DescribedGroup& group) {
     GroupDescription out = group_heading(group, GroupType::classic);
@@ -178,10 +191,37 @@ GroupDescription group_description(const ShareGroupDescribeResponse::DescribedGr
     return out;
 }
 
-std::vector<GroupType> group_types_to_try(bool consumer_groups, bool share_groups) {
+GroupDescription group_description(const StreamsGroupDescribeResponse::DescribedGroup& group) {
+    GroupDescription out = group_heading(group, GroupType::streams);
+    const Subtopologies subtopologies =
+        group.topology ? group.topology->subtopologies.value_or(Subtopologies{}) : Subtopologies{};
+    std::vector<std::string> topics;
+    for (const auto& subtopology : subtopologies)
+        for (const std::string_view topic : input_topics(subtopology)) topics.emplace_back(topic);
+    std::ranges::sort(topics);
+    for (const auto& described : group.members) {
+        auto& member = out.members.emplace_back(member_heading(described));
+        member.instance_id = described.instance_id;
+        member.protocol = GroupType::streams;
+        member.topics = topics;
+        member.partitions = task_partitions(described.assignment.active_tasks, subtopologies);
+        member.standby = task_partitions(described.assignment.standby_tasks, subtopologies);
+        member.target = task_partitions(described.target_assignment.active_tasks, subtopologies);
+    }
+    const PartitionOwners owners = owner_names(out.members);
+    for (auto& member : out.members)
+        member.status = out.state == "NotReady" ? "waits for topics that are missing or have the "
+                                                  "wrong number of partitions; its log names them"
+                                                : consumer_status(member, out, owners);
+    return out;
+}
+
+std::vector<GroupType> group_types_to_try(bool consumer_groups, bool share_groups,
+                                          bool streams_groups) {
     std::vector<GroupType> out{GroupType::classic};
     if (consumer_groups) out.push_back(GroupType::consumer);
     if (share_groups) out.push_back(GroupType::share);
+    if (streams_groups) out.push_back(GroupType::streams);
     if (consumer_groups) out.push_back(GroupType::classic);
     return out;
 }

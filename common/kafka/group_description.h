@@ -7,18 +7,16 @@
 
 #include "common/base/ids.h"
 #include "common/kafka/consumer_protocol.h"
+#include "common/kafka/group_type.h"
 #include "common/kafka/messages/blocked_queue.h"
 #include "common/kafka/messages/consumer_group_describe.h"
 #include "common/kafka/messages/describe_groups.h"
 #include "common/kafka/messages/share_group_describe.h"
+#include "common/kafka/messages/streams_group_describe.h"
 
 /// Groups of all types in one form, for the command line and the console. Each type has its own
 /// API, which reports a group of another type as not found.
 namespace kafka {
-
-enum class GroupType : uint8_t { classic, consumer, share };
-/// As ListGroups names it.
-std::string_view name(GroupType);
 
 struct MemberDescription {
     std::string member_id;
@@ -32,7 +30,8 @@ struct MemberDescription {
     std::vector<std::string> topics;
     std::optional<std::string> pattern;
     TopicPartitions partitions;             // sorted; includes those that it has to give up
-    std::optional<TopicPartitions> target;  // sorted; only in a consumer group
+    std::optional<TopicPartitions> target;  // sorted; only in a consumer or streams group
+    TopicPartitions standby;                // sorted; those of its standby tasks
     /// "giving up orders-3", "waits for orders-3, which billing-1 still has". Empty if the member
     /// is not rebalancing.
     std::string status;
@@ -56,10 +55,13 @@ struct GroupDescription {
 GroupDescription group_description(const DescribeGroupsResponse::DescribedGroup&);
 GroupDescription group_description(const ConsumerGroupDescribeResponse::DescribedGroup&);
 GroupDescription group_description(const ShareGroupDescribeResponse::DescribedGroup&);
+/// The partitions of a task are those with its number, in the topics that it reads.
+GroupDescription group_description(const StreamsGroupDescribeResponse::DescribedGroup&);
 
 /// The types to try, in order, until a group is found. Classic comes again at the end, because a
 /// consumer group may be downgraded between two requests.
-std::vector<GroupType> group_types_to_try(bool consumer_groups, bool share_groups);
+std::vector<GroupType> group_types_to_try(bool consumer_groups, bool share_groups,
+                                          bool streams_groups);
 
 /// "orders-0, orders-3", or "orders-0, …, orders-7 and 12 more".
 std::string partitions_text(const TopicPartitions&);

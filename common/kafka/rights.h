@@ -182,6 +182,11 @@ inline constexpr auto api_rights = [] {
         {ApiKey::consumer_group_describe, on_topic(describe)},
         {ApiKey::share_group_describe, on_group(describe)},
         {ApiKey::share_group_describe, on_topic(describe)},
+        {ApiKey::streams_group_heartbeat, on_group(read)},
+        {ApiKey::streams_group_heartbeat, on_topic(describe)},  // for all topics of the topology
+        {ApiKey::streams_group_heartbeat, on_topic(create, create)},  // for its internal topics
+        {ApiKey::streams_group_describe, on_group(describe)},
+        {ApiKey::streams_group_describe, on_topic(describe)},
         {ApiKey::share_fetch, on_group(read)},
         {ApiKey::share_fetch, on_topic(read)},
         {ApiKey::share_acknowledge, on_group(read)},

@@ -132,6 +132,9 @@ void describe_groups(const Coordinator& to, kafka::GroupType type,
     else if (type == kafka::GroupType::share)
         call = describe_call<kafka::ShareGroupDescribeResponse>(
             kafka::ShareGroupDescribeRequest{.group_ids = groups}, std::move(done));
+    else if (type == kafka::GroupType::streams)
+        call = describe_call<kafka::StreamsGroupDescribeResponse>(
+            kafka::StreamsGroupDescribeRequest{.group_ids = groups}, std::move(done));
     else
         call = describe_call<kafka::DescribeGroupsResponse>(
             kafka::DescribeGroupsRequest{.groups = groups}, std::move(done));

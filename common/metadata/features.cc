@@ -20,6 +20,7 @@ const Features& supported_features() {
     static const Features features{{kMetadataVersion, {1, kLevelWithBucket}},
                                    {kGroupVersion, {0, 1}},
                                    {kShareVersion, {0, 2}},
+                                   {kStreamsVersion, {0, 1}},
                                    {kTransactionVersion, {0, 2}}};
     return features;
 }
@@ -91,6 +92,8 @@ bool bucket_served(const Image& image) {
 bool consumer_groups_served(const Image& image) { return level_of(image, kGroupVersion) >= 1; }
 
 bool share_groups_served(const Image& image) { return level_of(image, kShareVersion) >= 1; }
+
+bool streams_groups_served(const Image& image) { return level_of(image, kStreamsVersion) >= 1; }
 
 bool dead_letters_served(const Image& image) { return level_of(image, kShareVersion) >= 2; }
 

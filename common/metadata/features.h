@@ -29,7 +29,7 @@ namespace metadata {
 /// 12. links to other clusters
 /// 13. safeguards: the cluster's defaults for durability and deletion, deleted topics that can be
 ///     brought back, and more state of links; and tiered storage
-/// 14. the cluster's bucket and keys, and tiers that are read from a backup
+/// 14. the cluster's bucket and keys, tiers that are read from a backup, and streams groups
 inline const std::string kMetadataVersion = "metadata.version";
 inline constexpr int16_t kLevelWithRecovery = 2;
 inline constexpr int16_t kLevelWithTransactions = 3;
@@ -45,6 +45,7 @@ inline constexpr int16_t kLevelWithLinks = 12;
 inline constexpr int16_t kLevelWithSafeguards = 13;
 inline constexpr int16_t kLevelWithTiers = 13;
 inline constexpr int16_t kLevelWithBucket = 14;
+inline constexpr int16_t kLevelWithStreamsGroups = 14;
 
 /// Kafka's feature that selects the transaction protocol: at level 2, clients and coordinators
 /// follow KIP-890. Requires kLevelWithTransactions.
@@ -53,6 +54,8 @@ inline const std::string kTransactionVersion = "transaction.version";
 /// their dead letters (level 2). Both require kLevelWithGroupProtocols.
 inline const std::string kGroupVersion = "group.version";
 inline const std::string kShareVersion = "share.version";
+/// Kafka's feature that enables streams groups (level 1). Requires kLevelWithStreamsGroups.
+inline const std::string kStreamsVersion = "streams.version";
 
 /// Feature name → the levels that a node supports.
 using Features = std::map<std::string, FeatureRange>;
@@ -86,6 +89,7 @@ bool tiers_served(const Image&);
 bool bucket_served(const Image&);
 bool consumer_groups_served(const Image&);
 bool share_groups_served(const Image&);
+bool streams_groups_served(const Image&);
 bool dead_letters_served(const Image&);
 /// The levels for a new cluster: the highest that all of these nodes support.
 Levels founding_levels(const std::vector<Features>& nodes);

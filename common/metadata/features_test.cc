@@ -29,7 +29,8 @@ TEST(Features, ANewClusterHasTheNewestLevelsThatAllItsNodesSupport) {
     EXPECT_EQ(founding_levels({}), (Levels{{kMetadataVersion, 14},
                                            {kTransactionVersion, 2},
                                            {kGroupVersion, 1},
-                                           {kShareVersion, 2}}));
+                                           {kShareVersion, 2},
+                                           {kStreamsVersion, 1}}));
     EXPECT_EQ(founding_levels({supported_features(), features_of_first_release()}),
               (Levels{{kMetadataVersion, 2}}));
 }

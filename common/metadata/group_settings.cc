@@ -13,7 +13,8 @@ const GroupSettings::Entry& GroupSettings::entry(const ImagePtr& image, std::str
     if (const auto found = entries_.find(group); found != entries_.end()) return found->second;
     const config::ConfigView view(*image, broker_, static_configs_);
     Entry resolved{config::consumer_group_settings(view, group),
-                   config::share_group_settings(view, group)};
+                   config::share_group_settings(view, group),
+                   config::streams_group_settings(view, group)};
     return entries_.emplace(group, std::move(resolved)).first->second;
 }
 

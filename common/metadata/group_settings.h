@@ -23,11 +23,15 @@ class GroupSettings {
     const config::ShareGroupSettings& share(const ImagePtr& image, std::string_view group) {
         return entry(image, group).share;
     }
+    const config::StreamsGroupSettings& streams(const ImagePtr& image, std::string_view group) {
+        return entry(image, group).streams;
+    }
 
   private:
     struct Entry {
         config::ConsumerGroupSettings consumer;
         config::ShareGroupSettings share;
+        config::StreamsGroupSettings streams;
     };
     const Entry& entry(const ImagePtr&, std::string_view group);
 

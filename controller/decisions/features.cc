@@ -257,7 +257,8 @@ Decision<kafka::UpdateFeaturesResponse> update_features(
     for (const auto& [feature, needed] :
          {std::pair{metadata::kTransactionVersion, metadata::kLevelWithTransactions},
           std::pair{metadata::kGroupVersion, metadata::kLevelWithGroupProtocols},
-          std::pair{metadata::kShareVersion, metadata::kLevelWithGroupProtocols}})
+          std::pair{metadata::kShareVersion, metadata::kLevelWithGroupProtocols},
+          std::pair{metadata::kStreamsVersion, metadata::kLevelWithStreamsGroups}})
         if (const auto error = settle_dependent(state, request, feature, needed, d.records))
             return refuse(*error);
     clear_safeguards_on_downgrade(state, d.records);

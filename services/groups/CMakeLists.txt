@@ -4,12 +4,13 @@ set(consumer
     consumer/heartbeat.cc consumer/migration.cc consumer/offset_rules.cc consumer/pattern_search.cc
     consumer/reconcile.cc consumer/state.cc consumer/subscriptions.cc consumer/timers.cc
     classic_requests.cc cluster.cc consumer_records.cc consumer_requests.cc journal.cc
-    share/group.cc share_records.cc share/state_calls.cc share_requests.cc)
+    share/group.cc share_records.cc share/state_calls.cc share_requests.cc
+    streams/describe.cc streams/group.cc streams/heartbeat.cc streams/layout.cc streams_records.cc streams_requests.cc)
 
 moldau_library(group_assignment
-    SOURCES assignment/pools.cc assignment/range.cc assignment/simple.cc assignment/uniform.cc
+    SOURCES assignment/pools.cc assignment/range.cc assignment/simple.cc assignment/sticky.cc assignment/uniform.cc
     DEPS base)
-moldau_test(group_assignment_test SOURCES assignment/assignor_test.cc DEPS group_assignment)
+moldau_test(group_assignment_test SOURCES assignment/assignor_test.cc assignment/sticky_test.cc DEPS group_assignment)
 
 moldau_library(groups
     SOURCES commits.cc coordinator.cc coordinator_requests.cc coordinators.cc effects.cc groups.cc offsets.cc
@@ -24,19 +25,20 @@ moldau_test(groups_test
     DEPS groups
     THREADS)
 moldau_test(share_group_test SOURCES share/group_test.cc DEPS groups)
+moldau_test(streams_group_test SOURCES streams/group_test.cc streams/layout_test.cc DEPS groups)
 
 # Shared by the simulation and the mutants. Not linked to the core, as the mutants have their own copy.
 add_library(group_sim_parts OBJECT
     sim/claims.cc sim/client.cc sim/consumer_checks.cc sim/consumer_end.cc sim/consumer_simulation.cc sim/ghost.cc
     sim/harness.cc sim/invariants.cc sim/member.cc sim/membership_checks.cc sim/membership_harness.cc
     sim/offset_commits.cc sim/removals.cc sim/share_simulation.cc sim/simulation.cc sim/stored_group.cc
-    sim/transactions.cc)
+    sim/streams_simulation.cc sim/transactions.cc)
 moldau_together(group_sim_parts)
 moldau_use_headers(group_sim_parts moldau_headers)
 target_link_libraries(group_sim_parts PUBLIC moldau_options moldau_sim moldau_kafka)
 
 set(consumer_group_sim_regressions --seeds 1591031044375929)
-foreach(name group_sim consumer_group_sim share_group_sim)
+foreach(name group_sim consumer_group_sim share_group_sim streams_group_sim)
     add_executable(${name} sim/${name}.cc)
     moldau_use_headers(${name} moldau_headers)
     target_link_libraries(${name} PRIVATE group_sim_parts moldau_groups)
@@ -47,7 +49,7 @@ endforeach()
 set(with_faults
     commits.cc groups.cc offsets.cc pending_offsets.cc consumer/epochs.cc consumer/heartbeat.cc consumer/migration.cc
     consumer/offset_rules.cc consumer/reconcile.cc consumer/subscriptions.cc consumer/timers.cc consumer_requests.cc
-    journal.cc share/group.cc share/state_calls.cc)
+    journal.cc share/group.cc share/state_calls.cc streams/group.cc streams/heartbeat.cc)
 set(without_faults effects.cc parked_offsets.cc records.cc ${classic} ${consumer})
 list(REMOVE_ITEM without_faults ${with_faults})
 moldau_plant_faults(mutated ${CMAKE_CURRENT_SOURCE_DIR} groups ${with_faults})

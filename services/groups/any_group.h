@@ -13,6 +13,7 @@
 #include "services/groups/effects.h"
 #include "services/groups/offsets.h"
 #include "services/groups/share/group.h"
+#include "services/groups/streams/group.h"
 
 namespace groups {
 
@@ -20,7 +21,7 @@ namespace groups {
 /// which are all that offsets, timers, listing and deletion need of it.
 class AnyGroup {
   public:
-    using Kind = std::variant<classic::Group, consumer::Group, share::Group>;
+    using Kind = std::variant<classic::Group, consumer::Group, share::Group, streams::Group>;
 
     explicit AnyGroup(Kind kind) : kind_(std::move(kind)) {}
 

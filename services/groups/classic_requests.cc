@@ -27,7 +27,9 @@ Effects Groups::join(Now now, const kafka::JoinGroupRequest& request, const Call
         stage(id, turn);
         return std::move(turn.effects);
     }
-    if (!request.member_id.empty() && (consumers != nullptr || !groups_.contains(id)))
+    const auto* streams = find_streams(id);
+    const bool converts = consumers != nullptr || (streams != nullptr && streams->is_empty());
+    if (!request.member_id.empty() && (converts || !groups_.contains(id)))
         return refuse(ErrorCode::unknown_member_id);
     // The deletion of a group of another kind may yet fail, and leave its records in the log.
     for (const auto& [write, waiting] : waiting_)
@@ -35,8 +37,8 @@ Effects Groups::join(Now now, const kafka::JoinGroupRequest& request, const Call
             !std::holds_alternative<classic::Group>(waiting.removed->kind()))
             return refuse(ErrorCode::coordinator_load_in_progress);
     std::optional<AnyGroup> replaced;
-    if (consumers != nullptr) {
-        for (auto& record : consumers->tombstones()) turn.change(std::move(record));
+    if (converts) {
+        for (auto& record : find(id)->tombstones()) turn.change(std::move(record));
         replaced = take(id);
     }
     auto* group = std::get_if<classic::Group>(&add(id, now).kind());

@@ -19,10 +19,14 @@ class EmptyCluster final : public Cluster {
     const config::ShareGroupSettings& share_settings(std::string_view) const override {
         return share_;
     }
+    const config::StreamsGroupSettings& streams_settings(std::string_view) const override {
+        return streams_;
+    }
 
   private:
     config::ConsumerGroupSettings consumer_;
     config::ShareGroupSettings share_;
+    config::StreamsGroupSettings streams_;
 };
 
 }  // namespace

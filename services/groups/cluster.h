@@ -45,6 +45,7 @@ class Cluster {
     virtual const config::ConsumerGroupSettings& consumer_settings(
         std::string_view group) const = 0;
     virtual const config::ShareGroupSettings& share_settings(std::string_view group) const = 0;
+    virtual const config::StreamsGroupSettings& streams_settings(std::string_view group) const = 0;
     /// offsets.retention.minutes, if the cluster has one value in place of each broker's own.
     virtual std::optional<int64_t> offsets_retention_ms() const { return std::nullopt; }
     virtual base::RetentionPause retention_pause() const { return {}; }

@@ -45,11 +45,10 @@ void refuse_all(Answer::Body& body, ErrorCode why) {
         for (auto& r : groups->results) r.error_code = why;
     } else if (auto* marker = std::get_if<ErrorCode>(&body)) {
         *marker = why;
-    } else if (auto* heartbeat = std::get_if<share::HeartbeatResult>(&body)) {
-        *heartbeat = share::HeartbeatResult::rejected(why);
     } else {
         const auto replace = [why]<class Response>(Response& response) {
             if constexpr (requires { response.error_code; }) response = Response{.error_code = why};
+            else if constexpr (requires { response.response; }) response = Response::rejected(why);
         };
         std::visit(replace, body);
     }

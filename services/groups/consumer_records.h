@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/status.h"
+#include "common/kafka/messages/streams_common.h"
 #include "services/groups/effects.h"
 #include "services/groups/partition_set.h"
 
@@ -33,6 +34,14 @@ struct MemberMetadata {
 
         bool operator==(const Classic&) const = default;
     };
+    struct Streams {
+        int32_t topology_epoch = 0;
+        std::string process_id;
+        std::optional<kafka::StreamsEndpoint> endpoint;
+        std::vector<kafka::StreamsKeyValue> client_tags;
+
+        bool operator==(const Streams&) const = default;
+    };
 
     std::optional<std::string> instance_id;
     std::optional<std::string> rack_id;
@@ -43,6 +52,7 @@ struct MemberMetadata {
     int32_t rebalance_timeout_ms = -1;
     std::optional<std::string> assignor;
     std::optional<Classic> classic;  // set if it uses the classic protocol
+    std::optional<Streams> streams;  // set in a streams group
 
     bool operator==(const MemberMetadata&) const = default;
 };

@@ -23,7 +23,7 @@ using coordination::CoordinatorLog;
 using ListedGroup = kafka::ListGroupsResponse::ListedGroup;
 
 /// Completed rebalances, indexed by GroupType.
-using Rebalances = std::array<uint64_t, 3>;
+using Rebalances = std::array<uint64_t, kafka::group_type_names.size()>;
 
 /// The world outside, replaceable in tests.
 struct Environment {
@@ -54,6 +54,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
                             Reply<kafka::ConsumerGroupHeartbeatResponse>);
     void share_heartbeat(const kafka::ShareGroupHeartbeatRequest&, Caller,
                          Reply<share::HeartbeatResult>);
+    void streams_heartbeat(const kafka::StreamsGroupHeartbeatRequest&, Caller,
+                           Reply<streams::HeartbeatResult>);
     void alter_share_offsets(const share::OffsetsChange&, Reply<share::StateCall>);
     void delete_share_offsets(const share::OffsetsDeletion&, Reply<share::StateCall>);
     void finish_state_call(const share::StateCall&, Reply<share::StateCall>);
@@ -74,6 +76,8 @@ class Coordinator final : public coordination::PartitionCoordinator {
     kafka::ConsumerGroupDescribeResponse::DescribedGroup consumer_describe(
         const std::string& id) const;
     kafka::ShareGroupDescribeResponse::DescribedGroup share_describe(const std::string& id) const;
+    kafka::StreamsGroupDescribeResponse::DescribedGroup streams_describe(
+        const std::string& id) const;
     share::InitializedPartitions share_partitions(const std::string& id) const;
     coordination::Page<ListedGroup> list(const kafka::ListGroupsRequest&,
                                          const std::string& from) const;

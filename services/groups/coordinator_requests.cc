@@ -63,6 +63,13 @@ void Coordinator::share_heartbeat(const kafka::ShareGroupHeartbeatRequest& reque
     carry_out(groups_->share_heartbeat(environment_.now(), request, caller));
 }
 
+void Coordinator::streams_heartbeat(const kafka::StreamsGroupHeartbeatRequest& request,
+                                    Caller caller, Reply<streams::HeartbeatResult> reply) {
+    if (const auto e = serving(); e != ErrorCode::none) return reply(refuse(request, e));
+    caller.request = expect(std::move(reply));
+    carry_out(groups_->streams_heartbeat(environment_.now(), request, caller));
+}
+
 void Coordinator::alter_share_offsets(const share::OffsetsChange& request,
                                       Reply<share::StateCall> reply) {
     if (const auto e = serving(); e != ErrorCode::none) return reply({.error_code = e});
@@ -148,6 +155,13 @@ kafka::ShareGroupDescribeResponse::DescribedGroup Coordinator::share_describe(
     const std::string& id) const {
     const auto e = serving();
     if (e == ErrorCode::none) return groups_->share_describe(id);
+    return {.error_code = e, .group_id = id};
+}
+
+kafka::StreamsGroupDescribeResponse::DescribedGroup Coordinator::streams_describe(
+    const std::string& id) const {
+    const auto e = serving();
+    if (e == ErrorCode::none) return groups_->streams_describe(id);
     return {.error_code = e, .group_id = id};
 }
 

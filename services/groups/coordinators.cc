@@ -121,6 +121,15 @@ void Coordinators::share_heartbeat(io::Shard& from, kafka::ShareGroupHeartbeatRe
         });
 }
 
+void Coordinators::streams_heartbeat(io::Shard& from, kafka::StreamsGroupHeartbeatRequest request,
+                                     ClientContext client, Reply<streams::HeartbeatResult> reply) {
+    ask(from, std::move(request), std::move(reply),
+        [caller = caller_of(std::move(client), false)](Coordinator& c, const auto& request,
+                                                       auto reply) mutable {
+            c.streams_heartbeat(request, std::move(caller), std::move(reply));
+        });
+}
+
 void Coordinators::alter_share_offsets(io::Shard& from, share::OffsetsChange request,
                                        Reply<share::StateCall> reply) {
     ask(from, std::move(request), std::move(reply), std::mem_fn(&Coordinator::alter_share_offsets));
@@ -225,6 +234,19 @@ void Coordinators::share_describe(io::Shard& from, kafka::ShareGroupDescribeRequ
                                   Reply<kafka::ShareGroupDescribeResponse> reply) {
     describe_each(from, std::move(request.group_ids), std::move(reply),
                   std::mem_fn(&Coordinator::share_describe));
+}
+
+void Coordinators::streams_describe(io::Shard& from, kafka::StreamsGroupDescribeRequest request,
+                                    Reply<kafka::StreamsGroupDescribeResponse> reply) {
+    const auto one = [wants_description = request.include_topology_description](
+                         Coordinator& c, const std::string& id) {
+        constexpr int8_t not_stored = 1;
+        auto group = c.streams_describe(id);
+        if (wants_description && group.error_code == ErrorCode::none)
+            group.topology_description_status = not_stored;
+        return group;
+    };
+    describe_each(from, std::move(request.group_ids), std::move(reply), one);
 }
 
 void Coordinators::share_partitions(io::Shard& from, const std::string& id,

@@ -51,6 +51,8 @@ class Coordinators : public coordination::Directory<Coordinator> {
                Reply<kafka::LeaveGroupResponse>);
     void consumer_heartbeat(io::Shard& from, kafka::ConsumerGroupHeartbeatRequest, ClientContext,
                             Reply<kafka::ConsumerGroupHeartbeatResponse>);
+    void streams_heartbeat(io::Shard& from, kafka::StreamsGroupHeartbeatRequest, ClientContext,
+                           Reply<streams::HeartbeatResult>);
     /// These may return a share::StateCall that is due. The caller must carry it out.
     void share_heartbeat(io::Shard& from, kafka::ShareGroupHeartbeatRequest, ClientContext,
                          Reply<share::HeartbeatResult>);
@@ -78,6 +80,8 @@ class Coordinators : public coordination::Directory<Coordinator> {
                            Reply<kafka::ConsumerGroupDescribeResponse>);
     void share_describe(io::Shard& from, kafka::ShareGroupDescribeRequest,
                         Reply<kafka::ShareGroupDescribeResponse>);
+    void streams_describe(io::Shard& from, kafka::StreamsGroupDescribeRequest,
+                          Reply<kafka::StreamsGroupDescribeResponse>);
     void share_partitions(io::Shard& from, const std::string& id,
                           Reply<share::InitializedPartitions>);
     /// Of all that are led here, those for which `keep` holds; it is called on `from`.

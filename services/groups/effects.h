@@ -13,6 +13,7 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/kafka/errors.h"
+#include "common/kafka/group_type.h"
 #include "common/kafka/messages/consumer_group_heartbeat.h"
 #include "common/kafka/messages/delete_groups.h"
 #include "common/kafka/messages/heartbeat.h"
@@ -24,6 +25,7 @@
 #include "common/kafka/messages/txn_offset_commit.h"
 #include "common/kafka/records/markers.h"
 #include "services/groups/share_messages.h"
+#include "services/groups/streams_messages.h"
 
 namespace groups {
 
@@ -95,13 +97,13 @@ struct Answer {
                      kafka::LeaveGroupResponse, kafka::OffsetCommitResponse,
                      kafka::TxnOffsetCommitResponse, kafka::OffsetDeleteResponse,
                      kafka::DeleteGroupsResponse, kafka::ConsumerGroupHeartbeatResponse,
-                     share::HeartbeatResult, share::StateCall,
+                     share::HeartbeatResult, share::StateCall, streams::HeartbeatResult,
                      kafka::ErrorCode>;  // the last: of a marker
     RequestId to = 0;
     Body body;
 };
 
-enum class GroupType : uint8_t { classic, consumer, share };
+using kafka::GroupType;
 
 /// A step of a group's rebalance, for the log.
 struct GroupEvent {

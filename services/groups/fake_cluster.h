@@ -46,6 +46,10 @@ class FakeCluster final : public Cluster {
         ++version_;
         return share_;
     }
+    config::StreamsGroupSettings& change_streams_settings() {
+        ++version_;
+        return streams_;
+    }
     const std::map<std::string, TopicInfo, std::less<>>& topics() const { return topics_; }
 
     base::RetentionPause pause;
@@ -78,12 +82,16 @@ class FakeCluster final : public Cluster {
     const config::ShareGroupSettings& share_settings(std::string_view) const override {
         return share_;
     }
+    const config::StreamsGroupSettings& streams_settings(std::string_view) const override {
+        return streams_;
+    }
 
   private:
     std::map<std::string, TopicInfo, std::less<>> topics_;
     std::map<base::TopicId, TopicInfo> deleted_;
     config::ConsumerGroupSettings consumer_;
     config::ShareGroupSettings share_;
+    config::StreamsGroupSettings streams_;
     int64_t version_ = 0;
     uint64_t topic_changes_ = 0;
 };

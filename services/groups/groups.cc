@@ -23,6 +23,8 @@ void Groups::replay(AnyRecord record, Now now) {
         replay_into<consumer::Group>(std::move(*consumer), now);
     } else if (auto* share = std::get_if<share::ShareRecord>(&record)) {
         replay_into<share::Group>(std::move(*share), now);
+    } else if (auto* streams = std::get_if<streams::StreamsRecord>(&record)) {
+        replay_into<streams::Group>(std::move(*streams), now);
     }
 }
 

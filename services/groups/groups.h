@@ -52,6 +52,8 @@ class Groups {
     Effects consumer_heartbeat(Now, const kafka::ConsumerGroupHeartbeatRequest&, const Caller&);
     /// Answers with a share::HeartbeatResult.
     Effects share_heartbeat(Now, const kafka::ShareGroupHeartbeatRequest&, const Caller&);
+    /// Answers with a streams::HeartbeatResult.
+    Effects streams_heartbeat(Now, const kafka::StreamsGroupHeartbeatRequest&, const Caller&);
     /// These three answer with a share::StateCall.
     Effects alter_share_offsets(Now, const share::OffsetsChange&, RequestId);
     Effects delete_share_offsets(Now, const share::OffsetsDeletion&, RequestId);
@@ -78,6 +80,8 @@ class Groups {
     kafka::ConsumerGroupDescribeResponse::DescribedGroup consumer_describe(
         const std::string& id) const;
     kafka::ShareGroupDescribeResponse::DescribedGroup share_describe(const std::string& id) const;
+    kafka::StreamsGroupDescribeResponse::DescribedGroup streams_describe(
+        const std::string& id) const;
     std::vector<kafka::ListGroupsResponse::ListedGroup> list(const kafka::ListGroupsRequest&,
                                                              const base::KeyRange& = {}) const;
 
@@ -120,6 +124,9 @@ class Groups {
     }
     const share::Group* find_share(const std::string& id) const {
         return find_kind<share::Group>(id);
+    }
+    const streams::Group* find_streams(const std::string& id) const {
+        return find_kind<streams::Group>(id);
     }
     /// Whether the group has staged changes that are not committed yet.
     bool is_writing(const std::string& id) const { return journals_.contains(id); }
@@ -188,6 +195,9 @@ class Groups {
     // consumer_requests.cc
     void create_consumer_group(const kafka::ConsumerGroupHeartbeatRequest&, const Caller&, Turn&);
     void downgrade_if_due(const std::string& id, Turn&);
+
+    // streams_requests.cc
+    void create_streams_group(const kafka::StreamsGroupHeartbeatRequest&, const Caller&, Turn&);
 
     // share_requests.cc
     /// Answers with the result of `serve(group, turn)`. A new group is kept if that has changed it.
@@ -268,6 +278,7 @@ kafka::TxnOffsetCommitResponse refuse(const kafka::TxnOffsetCommitRequest&, kafk
 kafka::OffsetFetchResponse::OffsetFetchResponseGroup refuse(
     const kafka::OffsetFetchRequest::OffsetFetchRequestGroup&, kafka::ErrorCode why);
 share::HeartbeatResult refuse(const kafka::ShareGroupHeartbeatRequest&, kafka::ErrorCode why);
+streams::HeartbeatResult refuse(const kafka::StreamsGroupHeartbeatRequest&, kafka::ErrorCode why);
 /// A request of OffsetFetch versions up to 7, which ask for one group, in the form of later ones;
 /// and the answer of that group in the form of the earlier.
 kafka::OffsetFetchRequest in_groups(const kafka::OffsetFetchRequest&);

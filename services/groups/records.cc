@@ -136,6 +136,10 @@ base::Result<AnyRecord> parse(base::View key, std::optional<base::View> value) {
         ASSIGN_OR_RETURN(auto record, share::parse_record(*kind, key, value));
         return record;
     }
+    if (streams::is_streams_record(*kind)) {
+        ASSIGN_OR_RETURN(auto record, streams::parse_record(*kind, key, value));
+        return record;
+    }
     return ForeignRecord{*kind};
 }
 

@@ -15,6 +15,7 @@
 #include "services/groups/consumer_records.h"
 #include "services/groups/effects.h"
 #include "services/groups/share_records.h"
+#include "services/groups/streams_records.h"
 
 namespace groups {
 
@@ -79,7 +80,7 @@ struct GroupRecord {
     GroupKey key;
     std::optional<GroupMetadataValue> value;
 };
-/// A type that is not supported, such as those of Kafka's streams groups.
+/// A type that is not supported, such as one of a later release.
 struct ForeignRecord {
     int16_t kind = 0;
 };
@@ -88,8 +89,9 @@ struct TransactionEnd {
     base::ProducerId producer{-1};
     bool committed = false;  // else aborted
 };
-using AnyRecord = std::variant<OffsetRecord, GroupRecord, consumer::ConsumerRecord,
-                               share::ShareRecord, ForeignRecord, TransactionEnd>;
+using AnyRecord =
+    std::variant<OffsetRecord, GroupRecord, consumer::ConsumerRecord, share::ShareRecord,
+                 streams::StreamsRecord, ForeignRecord, TransactionEnd>;
 
 /// As Kafka 4 writes them: key 1 with value 4 (1 where the client asked for a retention of its
 /// own), key 2 with value 3.

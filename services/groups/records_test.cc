@@ -9,6 +9,7 @@
 #include "common/base/endian.h"
 #include "common/base/source_tree.h"
 #include "common/kafka/consumer_protocol.h"
+#include "services/groups/tasks.h"
 
 namespace groups {
 namespace {
@@ -165,9 +166,9 @@ TEST(GroupRecords, PartitionsWithoutEpochsHaveTheirMembers) {
 }
 
 TEST(GroupRecords, KindsOfOtherGroupsAreToldApart) {
-    const auto record = parse(base::as_bytes(std::string_view("\0\21rest", 6)), std::nullopt);
+    const auto record = parse(base::as_bytes(std::string_view("\0\77rest", 6)), std::nullopt);
     ASSERT_TRUE(record.ok());
-    EXPECT_EQ(std::get<ForeignRecord>(*record).kind, 17);
+    EXPECT_EQ(std::get<ForeignRecord>(*record).kind, 63);
 }
 
 TEST(GroupRecords, SubscriptionsOfEveryVersionNameTheirTopics) {
@@ -179,6 +180,41 @@ TEST(GroupRecords, SubscriptionsOfEveryVersionNameTheirTopics) {
         for (size_t cut = 0; cut < 2 + 4 + 2 + 6 + 2 + 9; ++cut)
             EXPECT_FALSE(kafka::read_subscription(base::View(bytes).first(cut))) << cut;
     }
+}
+
+TEST(GroupRecords, ThoseOfStreamsGroupsAreKafkas) {
+    const auto check = [](const std::string& sample, const std::string& name, auto content) {
+        const streams::StreamsRecord record{"g", name, std::optional(std::move(content))};
+        const Record kafkas{golden().at("streams_" + sample + "_key"),
+                            golden().at("streams_" + sample + "_v0")};
+        EXPECT_EQ(to_record(record), kafkas) << sample;
+        const auto parsed = parse(kafkas.key, kafkas.value);
+        ASSERT_TRUE(parsed.ok()) << sample << parsed.status();
+        EXPECT_EQ(std::get<streams::StreamsRecord>(*parsed), record) << sample;
+    };
+    const streams::Task active{streams::packed_id("0", streams::Role::active), 2};
+    const streams::Task standby{streams::packed_id("1", streams::Role::standby), 0};
+    check("member", "m",
+          consumer::MemberMetadata{.instance_id = "i",
+                                   .client_id = "c",
+                                   .client_host = "/h",
+                                   .rebalance_timeout_ms = 300000,
+                                   .streams = {{1, "p", {{"host", 40000}}, {{"zone", "a"}}}}});
+    check("epoch", "", consumer::GroupEpoch{7, -9});
+    check("target_epoch", "", consumer::TargetEpoch{6, 1700000000123});
+    check("target", "m", consumer::Target{{active, standby}});
+    check("current", "m",
+          consumer::CurrentAssignment{
+              5, 4, consumer::MemberState::unrevoked, {{active}, {3}}, {{standby}, {4}}});
+    check("topology", "",
+          kafka::StreamsTopology{1,
+                                 {{"0",
+                                   {"t"},
+                                   {},
+                                   {{"log", 0, 3, {{"k", "v"}}}},
+                                   {"out"},
+                                   {{"in", 2, 0, {}}},
+                                   {{{0}, {}, {0}}}}}});
 }
 
 TEST(GroupRecords, ThoseOfShareGroupsAreKafkas) {

@@ -48,6 +48,13 @@ void check_again(const groups::share::ShareRecord& record) {
     CHECK(std::get<groups::share::ShareRecord>(*again) == record);
 }
 
+void check_again(const groups::streams::StreamsRecord& record) {
+    const auto written = groups::streams::to_record(record);
+    const auto again = groups::parse(written.key, written.value);
+    CHECK(again.ok()) << again.status();
+    CHECK(std::get<groups::streams::StreamsRecord>(*again) == record);
+}
+
 void check_again(const groups::ForeignRecord&) {}
 void check_again(const groups::TransactionEnd&) { CHECK(false) << "a marker has no such record"; }
 

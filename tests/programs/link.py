@@ -103,7 +103,7 @@ class Move(Side):
     def start_programs(self, side: Side) -> None:
         bootstrap = side.nodes.addresses()
         self.word_count = self.run_java("word-count.log", "moldau.WordCount", bootstrap, self.folder / "state",
-                                        stdout=subprocess.DEVNULL)
+                                        "classic", stdout=subprocess.DEVNULL)
         self.clients = [supervisor.Client(name, bootstrap, self.folder, self.report, self.starts[name])
                         for name in CLIENTS]
 

@@ -24,6 +24,12 @@ END_SECONDS = 300  # a timeout that is ample even on a busy machine
 SETTINGS = """default.replication.factor=3
 min.insync.replicas=2
 group.initial.rebalance.delay.ms=0
+group.streams.initial.rebalance.delay.ms=0
+group.streams.min.session.timeout.ms=6000
+group.streams.session.timeout.ms=6000
+group.streams.min.heartbeat.interval.ms=1000
+group.streams.heartbeat.interval.ms=1000
+group.streams.num.standby.replicas=1
 """
 
 

@@ -32,8 +32,10 @@ def run(tmp_path, program, *arguments):
     return process.stdout
 
 
-def test_streams_counts_each_word_once(programs, tmp_path):
-    assert "killing broker" in run(tmp_path, "word_count", "--minutes", "0.2", "--kill-every", "7", "--kills", "1")
+@pytest.mark.parametrize("protocol", ["classic", "streams"])
+def test_streams_counts_each_word_once(programs, tmp_path, protocol):
+    assert "killing broker" in run(tmp_path, "word_count", "--minutes", "0.2", "--kill-every", "7", "--kills", "1",
+                                   "--protocol", protocol)
 
 
 def test_connect_copies_each_number_once(programs, tmp_path):

@@ -50,20 +50,21 @@ class WordCount(session.Session):
             if not line:
                 raise session.CheckFailed(f"the judge has ended with exit code {self.judge.wait()}")
 
-    def start_program(self) -> None:
-        self.program = self.run_java("word-count.log", "moldau.WordCount", self.nodes.addresses(),
-                                     self.folder / "state", stdout=subprocess.DEVNULL)
+    def start_instance(self, index: int) -> subprocess.Popen[str]:
+        return self.run_java(f"word-count-{index}.log", "moldau.WordCount", self.nodes.addresses(),
+                             self.folder / f"state-{index}", self.options.protocol, stdout=subprocess.DEVNULL)
 
     def check_program(self) -> None:
-        code = self.program.poll()
-        if code is not None:
-            raise session.CheckFailed(f"the word count has ended by itself, with exit code {code}")
+        for instance in self.instances:
+            if (code := instance.poll()) is not None:
+                raise session.CheckFailed(f"the word count has ended by itself, with exit code {code}")
 
     def kill_program(self) -> None:
-        self.report("killing the word count")
-        self.program.kill()
-        self.program.wait()
-        self.start_program()
+        index = self.random.randrange(len(self.instances))
+        self.report(f"killing instance {index} of the word count")
+        self.instances[index].kill()
+        self.instances[index].wait()
+        self.instances[index] = self.start_instance(index)
 
     def kill(self) -> None:
         if self.options.kill_program and self.random.random() < 0.3:
@@ -75,13 +76,14 @@ class WordCount(session.Session):
         self.start_judge()
         if not self.wait_for_line("ready", session.END_SECONDS):
             raise session.CheckFailed("the topics can't be made")
-        self.start_program()
+        self.instances = [self.start_instance(index) for index in range(self.options.instances)]
         while not self.wait_for_line("counted", POLL_SECONDS):
             self.check_program()
             if self.time_to_kill():
                 self.kill()
-        self.program.terminate()
-        self.program.wait(session.END_SECONDS)
+        for instance in self.instances:
+            instance.terminate()
+            instance.wait(session.END_SECONDS)
         self.report("the word count has ended; everything is read once more")
         assert self.judge.stdin
         self.judge.stdin.write("\n")
@@ -95,4 +97,6 @@ if __name__ == "__main__":
     parser = session.parser((__doc__ or "").splitlines()[0])
     parser.add_argument("--lines", type=int, help=f"of five words; default: {LINES_PER_SECOND} a second")
     parser.add_argument("--kill-program", action="store_true", help="now and then the word count instead")
+    parser.add_argument("--protocol", choices=["classic", "streams"], default="classic", help="its group.protocol")
+    parser.add_argument("--instances", type=int, default=1, help="several have standby tasks in a streams group")
     sys.exit(session.run(WordCount, parser.parse_args()))

@@ -74,6 +74,8 @@ APIS = {
     "RemoveRaftVoter": (81, range(0, 1), 0),
     "ConsumerGroupDescribe": (69, range(0, 2), 0),
     "ShareGroupDescribe": (77, range(1, 2), 0),
+    "StreamsGroupHeartbeat": (88, range(0, 2), 0),
+    "StreamsGroupDescribe": (89, range(0, 2), 0),
     "ShareFetch": (78, range(1, 3), 0),
     "ShareAcknowledge": (79, range(1, 3), 0),
     "InitializeShareGroupState": (83, range(0, 1), 0),

@@ -82,8 +82,6 @@ struct GroupConfig {
         Table table({"CONFIG", "VALUE", "FROM"});
         auto json = Json::array();
         for (const Config& config : configs) {
-            // Moldau has no Streams groups, and only stores their options.
-            if (config.is_default && config.name.starts_with("streams.")) continue;
             table.add({config.name, config.value, config.source});
             json.push_back(
                 {{"name", config.name}, {"value", config.value}, {"source", config.source}});

@@ -22,8 +22,7 @@ base::Result<GroupProgress> fetch_progress(KafkaClient& client, const ListedGrou
     GroupProgress group;
     if (listed.group_type == kafka::name(kafka::GroupType::share))
         group.description.type = kafka::GroupType::share;
-    // Of Kafka's Streams groups, only the offsets can be read.
-    if (listed.group_state != "Empty" && listed.group_type != "streams") {
+    if (listed.group_state != "Empty") {
         ASSIGN_OR_RETURN(group.description, describe_group(client, listed.group_id));
     }
     ASSIGN_OR_RETURN(group.offsets,

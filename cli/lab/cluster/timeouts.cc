@@ -4,8 +4,38 @@
 
 #include "cli/cluster/groups.h"
 #include "common/kafka/messages/leave_group.h"
+#include "common/kafka/messages/streams_group_heartbeat.h"
 
 namespace lab {
+
+namespace {
+
+base::Status remove_members(cli::KafkaClient& client, const kafka::GroupDescription& group) {
+    kafka::LeaveGroupRequest request{.group_id = group.group_id};
+    for (const kafka::MemberDescription& member : group.members)
+        request.members.push_back(
+            {member.member_id, member.instance_id, "moldau lab expired the session"});
+    ASSIGN_OR_RETURN(const auto response, client.call<kafka::LeaveGroupResponse>(
+                                              client.coordinator(group.group_id), request));
+    return cli::check_error(response.error_code, "can't remove the members of " + group.group_id);
+}
+
+/// LeaveGroup does not apply to them, so each one leaves by a heartbeat.
+base::Status remove_streams_members(cli::KafkaClient& client,
+                                    const kafka::GroupDescription& group) {
+    for (const kafka::MemberDescription& member : group.members) {
+        const kafka::StreamsGroupHeartbeatRequest request{
+            .group_id = group.group_id, .member_id = member.member_id, .member_epoch = -1};
+        ASSIGN_OR_RETURN(const auto response, client.call<kafka::StreamsGroupHeartbeatResponse>(
+                                                  client.coordinator(group.group_id), request));
+        if (response.error_code == kafka::ErrorCode::unknown_member_id) continue;
+        RETURN_IF_ERROR(
+            cli::check_error(response.error_code, "can't remove a member of " + group.group_id));
+    }
+    return base::ok();
+}
+
+}  // namespace
 
 base::Status expire_sessions(cli::KafkaClient& client) {
     ASSIGN_OR_RETURN(const auto groups, cli::list_groups(client));
@@ -14,14 +44,9 @@ base::Status expire_sessions(cli::KafkaClient& client) {
         if (absl::IsNotFound(group.status())) continue;
         RETURN_IF_ERROR(group.status());
         if (group->type == kafka::GroupType::share || group->members.empty()) continue;
-        kafka::LeaveGroupRequest request{.group_id = group->group_id};
-        for (const kafka::MemberDescription& member : group->members)
-            request.members.push_back(
-                {member.member_id, member.instance_id, "moldau lab expired the session"});
-        ASSIGN_OR_RETURN(const auto response, client.call<kafka::LeaveGroupResponse>(
-                                                  client.coordinator(group->group_id), request));
-        RETURN_IF_ERROR(cli::check_error(response.error_code,
-                                         "can't remove the members of " + group->group_id));
+        const bool is_streams = group->type == kafka::GroupType::streams;
+        RETURN_IF_ERROR(is_streams ? remove_streams_members(client, *group)
+                                   : remove_members(client, *group));
     }
     return base::ok();
 }

@@ -75,6 +75,8 @@
 #include "common/kafka/messages/share_fetch.h"
 #include "common/kafka/messages/share_group_describe.h"
 #include "common/kafka/messages/share_group_heartbeat.h"
+#include "common/kafka/messages/streams_group_describe.h"
+#include "common/kafka/messages/streams_group_heartbeat.h"
 #include "common/kafka/messages/sync_group.h"
 #include "common/kafka/messages/txn_offset_commit.h"
 #include "common/kafka/messages/unregister_broker.h"

@@ -8,6 +8,8 @@
 #include "common/kafka/messages/read_share_group_state.h"
 #include "common/kafka/messages/read_share_group_state_summary.h"
 #include "common/kafka/messages/share_group_describe.h"
+#include "common/kafka/messages/streams_group_describe.h"
+#include "common/kafka/messages/streams_group_heartbeat.h"
 
 namespace kafka {
 
@@ -29,5 +31,9 @@ MOLDAU_WIRE(AlterShareGroupOffsetsRequest);
 MOLDAU_WIRE(AlterShareGroupOffsetsResponse);
 MOLDAU_WIRE(DeleteShareGroupOffsetsRequest);
 MOLDAU_WIRE(DeleteShareGroupOffsetsResponse);
+MOLDAU_WIRE(StreamsGroupHeartbeatRequest);
+MOLDAU_WIRE(StreamsGroupHeartbeatResponse);
+MOLDAU_WIRE(StreamsGroupDescribeRequest);
+MOLDAU_WIRE(StreamsGroupDescribeResponse);
 
 }  // namespace kafka

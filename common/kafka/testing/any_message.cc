@@ -185,6 +185,8 @@ void for_each_message(F&& f) {
     both.template operator()<ListConfigResourcesRequest, ListConfigResourcesResponse>();
     both.template operator()<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>();
     both.template operator()<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>();
+    both.template operator()<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>();
+    both.template operator()<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>();
     both.template operator()<AddRaftVoterRequest, AddRaftVoterResponse>();
     both.template operator()<RemoveRaftVoterRequest, RemoveRaftVoterResponse>();
     both.template operator()<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>();

@@ -26,13 +26,12 @@ void Group::refresh(Turn& turn) {
     if (std::exchange(seen_version_, version) == version) return;
     if (partition_metadata_) erase<PartitionMetadata>({}, turn);
     const auto epoch = epoch_.value_or(GroupEpoch{});
-    if (epoch.metadata_hash != metadata_hash(*cluster_, subscribed_topics()))
-        bump_epoch("subscribed topics changed", turn);
+    if (epoch.metadata_hash != input_hash()) bump_epoch("subscribed topics changed", turn);
     else if (!epoch_) write({}, epoch, turn);
 }
 
 void Group::bump_epoch(std::string reason, Turn& turn) {
-    write({}, GroupEpoch{epoch() + 1, metadata_hash(*cluster_, subscribed_topics())}, turn);
+    write({}, GroupEpoch{epoch() + 1, input_hash()}, turn);
     rebalancing_ = !members_.empty();
     report(GroupEvent::preparing_rebalance, turn, std::move(reason));
 }

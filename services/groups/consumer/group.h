@@ -74,7 +74,8 @@ class Group {
     std::vector<Record> tombstones() const;
 
     /// The request must have passed check_heartbeat().
-    HeartbeatResponse heartbeat(const Heartbeat&, const Caller&, Turn&);
+    HeartbeatResponse heartbeat(const Heartbeat&, const Caller&, Turn&,
+                                const std::optional<MemberMetadata::Streams>& = std::nullopt);
 
     // The classic protocol. Nothing is parked: each request gets its response in its turn.
     void join(const kafka::JoinGroupRequest&, const Caller&, Turn&);
@@ -127,7 +128,7 @@ class Group {
     std::optional<Offsets::Expiry> offset_expiry() const;
 
   protected:
-    // The rules in which a share group differs.
+    // The rules in which share groups and streams groups differ.
     virtual GroupType type() const { return GroupType::consumer; }
     virtual Record encode(const ConsumerRecord& record) const { return to_record(record); }
     virtual const config::MembershipSettings& membership() const { return settings().membership; }
@@ -135,9 +136,23 @@ class Group {
     /// Whether some of the member's topics can't be assigned yet.
     virtual bool awaits_topics(const Member& member) const { return awaits_pattern(member); }
     virtual int64_t target_delay_ms(Now) const;
+    virtual std::set<std::string_view> subscribed_topics() const;
+    /// The group epoch rises when this changes.
+    virtual int64_t input_hash() const { return metadata_hash(*cluster_, subscribed_topics()); }
+    virtual PartitionSet subscribed_part(const Member&, const PartitionSet&) const;
+    /// Whether the member has to wait until another one has revoked the partition.
+    virtual bool is_taken(const Member&, const base::TopicPartition& partition) {
+        return is_held(partition);
+    }
+    /// The id under which members hold the partitions of a topic.
+    virtual base::TopicId held_id(const std::string& /*name*/, const base::TopicId& id) const {
+        return id;
+    }
 
     const Cluster& cluster() const { return *cluster_; }
-    std::set<std::string_view> subscribed_topics() const;
+    bool is_held(const base::TopicPartition&);
+    /// It rises with each change of the stored state.
+    uint64_t revision() const { return revision_; }
     void bump_epoch(std::string reason, Turn&);
     template <class T>
     void write(const std::string& name, T value, Turn& turn) {
@@ -171,7 +186,6 @@ class Group {
     }
     void erase_member(const std::string& member_id, Turn&);
     void index(const CurrentAssignment&, bool held);
-    bool is_held(const base::TopicPartition&);
     const Entry* static_member(const std::string& instance_id) const;
     kafka::ErrorCode check_member(const std::string& member_id,
                                   const std::optional<std::string>& instance_id) const;
@@ -200,7 +214,6 @@ class Group {
     bool reconcile(Entry&, const Owned&, bool subscription_changed, Turn&);
     bool is_reconciled(const Member&) const;
     CurrentAssignment next_assignment(const Member&, const Owned&);
-    PartitionSet subscribed_part(const Member&, const PartitionSet&) const;
     bool awaits_held_partition(const Member&);
 
     // subscriptions.cc
@@ -211,6 +224,10 @@ class Group {
     void forget_if_unused(const std::string& pattern, Turn&);
     bool resolve(const std::string& pattern, const Caller&, Turn&);
     bool continue_search(Turn&);
+
+    // offset_rules.cc
+    template <class Commit>
+    bool may_commit(const Commit&, const CurrentAssignment&) const;
 
     // timers.cc
     int32_t session_timeout_ms(const Entry&) const;
@@ -239,6 +256,7 @@ class Group {
 
     // Not stored.
     int64_t seen_version_ = -1;  // of the cluster, when the metadata hash was last compared
+    uint64_t revision_ = 0;
     /// The partitions that members hold or have yet to revoke. Kept only during a rebalance.
     std::optional<std::set<base::TopicPartition>> held_;
     std::map<std::string, PatternCheck> pattern_checks_;

@@ -44,16 +44,16 @@ Group::HeartbeatResponse not_a_member(ErrorCode error, const Group::Heartbeat& r
 }
 
 /// The member's metadata after the heartbeat, or nullopt if it is unchanged.
-std::optional<MemberMetadata> changed_metadata(const Member* member,
-                                               const Group::Heartbeat& request,
-                                               const Caller& caller) {
+std::optional<MemberMetadata> changed_metadata(
+    const Member* member, const Group::Heartbeat& request, const Caller& caller,
+    const std::optional<MemberMetadata::Streams>& streams) {
     MemberMetadata next;
     // A join states everything, so it inherits nothing.
     if (member != nullptr && request.member_epoch != 0) {
         const auto& old = member->metadata;
         const bool restates = request.rack_id || request.rebalance_timeout_ms != -1 ||
                               request.subscribed_topic_names || request.subscribed_topic_regex ||
-                              request.server_assignor;
+                              request.server_assignor || old.streams != streams;
         if (!restates && !old.classic && old.client_id == caller.client_id &&
             old.client_host == caller.client_host)
             return std::nullopt;
@@ -69,6 +69,7 @@ std::optional<MemberMetadata> changed_metadata(const Member* member,
     next.client_id = caller.client_id;
     next.client_host = caller.client_host;
     next.classic.reset();
+    next.streams = streams;
     if (member != nullptr && next == member->metadata) return std::nullopt;
     return next;
 }
@@ -79,6 +80,12 @@ size_t member_bytes(const std::string& id, const MemberMetadata& m) {
                    (m.instance_id ? m.instance_id->size() : 0) +
                    (m.rack_id ? m.rack_id->size() : 0);
     for (const auto& topic : m.topics) bytes += topic.size() + 1;
+    if (m.streams) {
+        bytes += m.streams->process_id.size() +
+                 (m.streams->endpoint ? m.streams->endpoint->host.size() : 0);
+        for (const auto& tag : m.streams->client_tags)
+            bytes += sizeof(tag) + tag.key.size() + tag.value.size();
+    }
     return bytes + (m.classic ? classic::metadata_bytes(m.classic->protocols) : 0);
 }
 
@@ -98,7 +105,8 @@ std::optional<Group::HeartbeatResponse> check_heartbeat(
 }
 
 Group::HeartbeatResponse Group::heartbeat(const Heartbeat& request, const Caller& caller,
-                                          Turn& turn) {
+                                          Turn& turn,
+                                          const std::optional<MemberMetadata::Streams>& streams) {
     if (request.member_epoch < 0) return leave(request, turn);
     const auto& member_id = request.member_id.empty() ? caller.member_suffix : request.member_id;
     Update next{.member_id = member_id};
@@ -107,7 +115,7 @@ Group::HeartbeatResponse Group::heartbeat(const Heartbeat& request, const Caller
         request.member_epoch == 0 ? check_join(request, next) : check_epoch(request, next.owned);
     if (rejected) return *std::move(rejected);
     const Member* before = existing(next);
-    next.metadata = changed_metadata(before, request, caller);
+    next.metadata = changed_metadata(before, request, caller, streams);
     if (auto exceeded = check_bounds(next)) return *std::move(exceeded);
 
     // A member that is behind has lost a response.
@@ -177,7 +185,7 @@ std::optional<Group::HeartbeatResponse> Group::check_bounds(const Update& next) 
     if (before == nullptr && std::ssize(members_) >= max_size)
         return rejection(ErrorCode::group_max_size_reached,
                          fmt::format("The group has reached group.{}.max.size, {} members.",
-                                     type() == GroupType::share ? "share" : "consumer", max_size));
+                                     kafka::name(type()), max_size));
     size_t bytes = member_bytes(next.member_id, *next.metadata);
     for (const auto& [id, member] : members_)
         if (&member != before) bytes += member_bytes(id, member.metadata);
@@ -234,7 +242,8 @@ bool Group::update(Update next, const Caller& caller, Turn& turn) {
         const auto it = members_.find(id);
         is_new = it == members_.end();
         const MemberMetadata old = is_new ? MemberMetadata{} : it->second.metadata;
-        topics_changed = old.topics != next.metadata->topics;
+        topics_changed =
+            old.topics != next.metadata->topics || old.streams != next.metadata->streams;
         pattern_changed = old.pattern != next.metadata->pattern;
         const bool vote_changed = old.assignor != next.metadata->assignor;
         const auto old_assignor = vote_changed ? assignor() : std::string_view();

@@ -7,25 +7,27 @@ using kafka::ErrorCode;
 
 namespace {
 
+ErrorCode wrong_epoch(const Member& member) {
+    return member.metadata.classic ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch;
+}
+
+}  // namespace
+
 /// KIP-1251: an older epoch is good for the partitions that the member has held since.
-bool may_commit(const auto& request, const CurrentAssignment& current) {
+template <class Commit>
+bool Group::may_commit(const Commit& request, const CurrentAssignment& current) const {
     const int32_t epoch = request.generation_id_or_member_epoch;
     if (epoch >= current.epoch) return epoch == current.epoch;
     for (const auto& topic : request.topics)
         for (const auto& p : topic.partitions) {
-            const base::TopicPartition partition{topic.topic_id, p.partition_index};
+            const base::TopicPartition partition{held_id(topic.name, topic.topic_id),
+                                                 p.partition_index};
             auto since = current.assigned.epoch_of(partition);
             if (!since) since = current.revoking.epoch_of(partition);
             if (!since || epoch < *since) return false;
         }
     return true;
 }
-
-ErrorCode wrong_epoch(const Member& member) {
-    return member.metadata.classic ? ErrorCode::illegal_generation : ErrorCode::stale_member_epoch;
-}
-
-}  // namespace
 
 ErrorCode Group::check_commit(const kafka::OffsetCommitRequest& request, int16_t version,
                               Now) const {

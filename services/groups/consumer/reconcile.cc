@@ -53,7 +53,7 @@ CurrentAssignment Group::next_assignment(const Member& member, const Owned& owne
     for (const auto& partition : target) {
         if (const auto since = current.assigned.epoch_of(partition))
             next.assigned.add(partition, *since);
-        else if (has(current.revoking.partitions, partition) || !is_held(partition))
+        else if (has(current.revoking.partitions, partition) || !is_taken(member, partition))
             next.assigned.add(partition, next.epoch);
         else next.state = MemberState::unreleased;
     }

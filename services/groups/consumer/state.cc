@@ -26,6 +26,7 @@ Record tombstone_of(const std::string& group, const std::string& name = {}) {
 }  // namespace
 
 ConsumerRecord Group::apply(ConsumerRecord record) {
+    ++revision_;
     auto* const value = &record.value;
     if (auto* epoch = std::get_if<std::optional<GroupEpoch>>(value)) {
         epoch_.swap(*epoch);
@@ -116,7 +117,6 @@ void Group::index(const CurrentAssignment& current, bool held) {
 }
 
 bool Group::is_held(const base::TopicPartition& partition) {
-    if (type() == GroupType::share) return false;  // its members share partitions
     if (held_) return held_->contains(partition);
     const auto& held = held_.emplace();
     for (const auto& [id, member] : members_) index(member.current, true);

@@ -6,6 +6,7 @@
 #include "services/groups/sim/consumer_simulation.h"
 #include "services/groups/sim/share_simulation.h"
 #include "services/groups/sim/simulation.h"
+#include "services/groups/sim/streams_simulation.h"
 
 namespace groups {
 
@@ -21,6 +22,8 @@ TEST(GroupMutants, AreNoticed) {
         if (entry.name.starts_with("consumer_"))
             return sim::ConsumerSimulation(entry.seed, false).run();
         if (entry.name.starts_with("share_")) return sim::ShareSimulation(entry.seed, false).run();
+        if (entry.name.starts_with("streams_"))
+            return sim::StreamsSimulation(entry.seed, false).run();
         return sim::Simulation(entry.seed, false).run();
     });
 }

@@ -84,6 +84,7 @@ class Group final : private consumer::Group {
     assignment::Output assign(assignment::Input&) const override;
     bool awaits_topics(const consumer::Member&) const override;
     int64_t target_delay_ms(Now) const override;
+    bool is_taken(const consumer::Member&, const base::TopicPartition&) override { return false; }
 
     // state_calls.cc
     /// How many of the topic's partitions, from 0 on, are initialized.

@@ -8,6 +8,7 @@ const consumer::Group::Members* assigned_members(const Groups& groups,
                                                  const std::string& group_id) {
     if (const auto* group = groups.find_consumer(group_id)) return &group->members();
     if (const auto* group = groups.find_share(group_id)) return &group->members();
+    if (const auto* group = groups.find_streams(group_id)) return &group->members();
     return nullptr;
 }
 

@@ -35,6 +35,9 @@ StoredGroup::Broken StoredGroup::durable(const AnyRecord& any) {
         classic_ = group->value;
     if (const auto* record = std::get_if<ConsumerRecord>(&any); record && record->group == id_)
         return durable(*record);
+    if (const auto* record = std::get_if<streams::StreamsRecord>(&any);
+        record && record->group == id_)
+        return durable(*record);
     const auto* record = std::get_if<share::ShareRecord>(&any);
     if (record == nullptr || record->group != id_) return {};
     shared_ = true;
@@ -42,6 +45,13 @@ StoredGroup::Broken StoredGroup::durable(const AnyRecord& any) {
         return durable(ConsumerRecord{id_, record->name, *value});
     state_partitions_ = std::get<std::optional<share::StatePartitions>>(record->value)
                             .value_or(share::StatePartitions{});
+    return {};
+}
+
+StoredGroup::Broken StoredGroup::durable(const streams::StreamsRecord& record) {
+    if (const auto* value = std::get_if<ConsumerRecord::Value>(&record.value))
+        return durable(ConsumerRecord{id_, record.name, *value});
+    topology_ = std::get<std::optional<kafka::StreamsTopology>>(record.value);
     return {};
 }
 
@@ -84,6 +94,7 @@ StoredGroup::Broken StoredGroup::end_write() {
     if (classic_ && !records_.empty())
         return "the log has a classic group and a consumer group of one id";
     if (auto broken = check_members()) return broken;
+    if (auto broken = check_processes()) return broken;
     return check_epochs();
 }
 
@@ -103,7 +114,7 @@ StoredGroup::Broken StoredGroup::check_members() const {
             return "the log keeps the assignment of " + id + ", which is gone";
         for (const auto* holdings : {&current->assigned, &current->revoking})
             for (const auto& partition : holdings->partitions)
-                if (!held.insert(partition).second && !shared_)
+                if (!held.insert(partition).second && !is_shared(partition))
                     return id + " holds a partition of another member in the log";
     }
     std::set<base::TopicPartition> targeted;
@@ -111,8 +122,26 @@ StoredGroup::Broken StoredGroup::check_members() const {
         if (find<MemberMetadata>(id) == nullptr)
             return "the log keeps the target of " + id + ", which is gone";
         for (const auto& partition : target->partitions)
-            if (!targeted.insert(partition).second && !shared_)
+            if (!targeted.insert(partition).second && !is_shared(partition))
                 return "a partition is in two targets";
+    }
+    return {};
+}
+
+bool StoredGroup::is_shared(const base::TopicPartition& partition) const {
+    return shared_ || (topology_ && streams::role_of(partition) != streams::Role::active);
+}
+
+StoredGroup::Broken StoredGroup::check_processes() const {
+    std::set<std::pair<std::string, streams::Task>> held;
+    for (const auto& [id, current] : all<CurrentAssignment>()) {
+        const auto& details = find<MemberMetadata>(id)->streams;
+        if (!details) continue;
+        if (!topology_) return "the log has a member of a streams group, but no topology";
+        for (const auto* holdings : {&current->assigned, &current->revoking})
+            for (const auto& task : holdings->partitions)
+                if (!held.emplace(details->process_id, in_role(task, streams::Role::active)).second)
+                    return "the process of " + id + " holds a task twice in the log";
     }
     return {};
 }
@@ -142,9 +171,10 @@ StoredGroup::Broken StoredGroup::check_epochs() {
 
 StoredGroup::Broken StoredGroup::differs_from(const Groups& groups) const {
     if (const auto* shared = groups.find_share(id_)) return differs_from(*shared);
+    if (const auto* of_tasks = groups.find_streams(id_)) return differs_from(*of_tasks);
     const auto* group = groups.find_consumer(id_);
     if (group == nullptr) {
-        if (!records_.empty()) return "the group of the log is not in memory";
+        if (!records_.empty() || topology_) return "the group of the log is not in memory";
         return {};
     }
     const auto in_memory = group->records();
@@ -172,6 +202,15 @@ StoredGroup::Broken StoredGroup::differs_from(const share::Group& group) const {
             return "memory lacks record " + std::to_string(key.first) + " of '" + record.name + "'";
     if (in_memory.size() != records_.size()) return "memory has a record that the log lacks";
     return {};
+}
+
+StoredGroup::Broken StoredGroup::differs_from(const streams::Group& group) const {
+    std::vector<Record> stored;
+    if (topology_) stored.push_back(to_record(streams::StreamsRecord{id_, {}, topology_}));
+    for (const auto& [key, record] : records_)
+        stored.push_back(to_record(streams::StreamsRecord{id_, record.name, record.value}));
+    if (std::ranges::is_permutation(stored, group.records())) return {};
+    return "the streams group in memory differs from the log";
 }
 
 int32_t StoredGroup::epoch() const {

@@ -11,7 +11,8 @@
 namespace groups::sim {
 
 /// One group id as the durable log has it, kept apart from the code under test: a consumer group, a
-/// classic group, a share group or none. Every check returns what is broken, or nothing.
+/// classic group, a share group, a streams group or none. Every check returns what is broken, or
+/// nothing.
 class StoredGroup {
   public:
     using Broken = std::optional<std::string>;
@@ -42,6 +43,11 @@ class StoredGroup {
     std::map<std::string, const T*> all() const;
     Broken durable(const consumer::ConsumerRecord&);
     Broken differs_from(const share::Group&) const;
+    Broken durable(const streams::StreamsRecord&);
+    Broken differs_from(const streams::Group&) const;
+    /// Whether several members may have it.
+    bool is_shared(const base::TopicPartition&) const;
+    Broken check_processes() const;
     Broken check_change(const consumer::ConsumerRecord&) const;
     Broken check_members() const;
     Broken check_epochs();
@@ -51,6 +57,7 @@ class StoredGroup {
     std::optional<GroupMetadataValue> classic_;
     bool shared_ = false;  // the records are those of a share group
     share::StatePartitions state_partitions_;
+    std::optional<kafka::StreamsTopology> topology_;  // set if they are those of a streams group
     std::map<std::string, std::vector<consumer::CurrentAssignment>> history_;
     std::map<std::string, int32_t> member_epochs_;  // after the last write, in either kind of group
     bool deleted_in_write_ = false;

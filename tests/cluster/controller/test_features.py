@@ -7,6 +7,7 @@ NAME = "metadata.version"
 TRANSACTIONS = "transaction.version"
 GROUPS = "group.version"
 SHARE_GROUPS = "share.version"
+STREAMS_GROUPS = "streams.version"
 UNSUPPORTED_VERSION = 35
 
 
@@ -60,13 +61,15 @@ def test_the_transaction_version_goes_with_the_metadata_version(cluster):
     answer = cluster("cluster", "features", "upgrade", "-f", f"{TRANSACTIONS}=2", code=ERROR)
     assert f"{TRANSACTIONS} 2 needs {NAME} 3" in answer.err
     cluster("cluster", "features", "upgrade")
-    assert levels(cluster) == {NAME: (14, 14), TRANSACTIONS: (2, 2), GROUPS: (1, 1), SHARE_GROUPS: (2, 2)}
+    assert levels(cluster) == {NAME: (14, 14), TRANSACTIONS: (2, 2), GROUPS: (1, 1), SHARE_GROUPS: (2, 2),
+                               STREAMS_GROUPS: (1, 1)}
 
 
 def test_the_group_features_need_metadata_version_10(cluster):
     cluster.start()
     cluster("cluster", "features", "downgrade", "--feature", f"{NAME}=9")
-    assert levels(cluster) == {NAME: (9, 14), TRANSACTIONS: (2, 2), GROUPS: (0, 1), SHARE_GROUPS: (0, 2)}
+    assert levels(cluster) == {NAME: (9, 14), TRANSACTIONS: (2, 2), GROUPS: (0, 1), SHARE_GROUPS: (0, 2),
+                               STREAMS_GROUPS: (0, 1)}
     assert heartbeat_errors(cluster) == [UNSUPPORTED_VERSION, UNSUPPORTED_VERSION]
     for feature in (GROUPS, SHARE_GROUPS):
         answer = cluster("cluster", "features", "upgrade", "-f", f"{feature}=1", code=ERROR)

@@ -3,7 +3,7 @@
 import dataclasses
 import json
 import struct
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from tests.support.batches import batch
@@ -15,6 +15,7 @@ OPERATIONS = {"all": 2, "read": 3, "write": 4, "create": 5, "remove": 6, "alter"
 RESOURCES = {"topic": (2, 29), "group": (3, 30), "cluster": (4, 31), "id": (5, 53), "user": (7, 65)}
 GROUP, QUEUE, TRANSACTIONAL_ID = "walking-group", "walking-queue", "walking-id"
 BUSY_GROUP, BUSY_QUEUE, IDLE_QUEUE = "busy-group", "busy-queue", "idle-queue"
+BUSY_APPLICATION = "busy-application"
 TIMEOUT_MS = 60_000
 TRANSACTIONAL_BATCH = batch(b"walked", attributes=0x10, producer=(1, 0, 0))
 
@@ -142,6 +143,14 @@ def group_rows(topic: Topic) -> list[KafkaRow]:
     ]
 
 
+def streams_join(group: str, source: str, changelogs: Sequence[str] = ()) -> tuple[Any, ...]:
+    """The fields of a StreamsGroupHeartbeat that joins with one subtopology."""
+    present, absent = i8(1), i8(-1)
+    subtopology = ("0", [source], [], [(name, 0, i16(0), []) for name in changelogs], [], [], [])
+    return (group, "member", 0, 0, None, None, TIMEOUT_MS, present, (0, [subtopology]), [], [], [], "process", absent,
+            [], [], [], i8(0))
+
+
 def share_rows(topic: Topic) -> list[KafkaRow]:
     name, uuid, row = topic.name, Raw(topic.id), KafkaRow
     fetch = (QUEUE, "member", 0, 0, 0, 1000, 1, 1, [(uuid, [(0, [])])], [])
@@ -149,6 +158,8 @@ def share_rows(topic: Topic) -> list[KafkaRow]:
     return [
         row("ShareGroupHeartbeat", 1, "read group, describe topic", (QUEUE, "member", 0, None, [name]), "i"),
         row("ShareGroupDescribe", 1, "describe group", (["no-such-group"], i8(0)), "i["),
+        row("StreamsGroupHeartbeat", 1, "read group, describe topic", streams_join("walking-application", name), "i"),
+        row("StreamsGroupDescribe", 0, "describe group", (["no-such-group"], i8(0)), "i["),
         row("ShareFetch", 1, "read group", fetch, "i"),
         row("ShareFetch", 1, "read topic", fetch, "ihsi[u[i", by_id=True),
         row("ShareAcknowledge", 1, "read group", (QUEUE, "member", 1, []), "i"),
@@ -170,6 +181,7 @@ def coordinator_rows(topic: Topic) -> list[KafkaRow]:
         row("ConsumerGroupDescribe", 0, "describe topic", ([BUSY_GROUP], i8(0)), "i["),
         row("OffsetDelete", 0, "read topic", (GROUP, [(name, [(0,)])]), "hi[s[i"),
         row("ShareGroupDescribe", 1, "describe topic", ([BUSY_QUEUE], i8(0)), "i["),
+        row("StreamsGroupDescribe", 0, "describe topic", ([BUSY_APPLICATION], i8(0)), "i["),
         row("DescribeShareGroupOffsets", 0, "describe topic", ([(BUSY_QUEUE, [(name, [0])])],), "i[s[su[iqi"),
         row("AlterShareGroupOffsets", 0, "read topic", (IDLE_QUEUE, [(name, [(0, i64(0))])]), "ihs[su[i"),
         row("DeleteShareGroupOffsets", 0, "read topic", (IDLE_QUEUE, [(name,)]), "ihs[su"),

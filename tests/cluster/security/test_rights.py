@@ -14,6 +14,7 @@ import pytest
 
 from tests.cluster.grpc import test_grpc
 from tests.cluster.security.rights_rows import (
+    BUSY_APPLICATION,
     BUSY_GROUP,
     BUSY_QUEUE,
     GROUP,
@@ -40,6 +41,7 @@ from tests.cluster.security.rights_rows import (
     kafka_rows,
     refusal_for,
     session_row,
+    streams_join,
 )
 from tests.harness.command import moldau
 from tests.harness.local import Cluster
@@ -211,7 +213,8 @@ def source(path: str) -> str:
 def test_every_right_of_every_api_has_a_row() -> None:
     # These rights affect only parts of a response: see test_lists_omit_what_is_denied, and broker/handlers/.
     declared = set(re.findall(r"\{ApiKey::(\w+), on_(?:any_)?(\w+)\((\w+)", source("common/kafka/rights.h")))
-    declared -= {("create_topics", "topic", "describe_configs"), ("init_producer_id", "id", "two_phase_commit")}
+    declared -= {("create_topics", "topic", "describe_configs"), ("init_producer_id", "id", "two_phase_commit"),
+                 ("streams_group_heartbeat", "topic", "create")}
     rows = [*kafka_rows(ANY_TOPIC), *coordinator_rows(ANY_TOPIC), session_row(ANY_TOPIC)]
     assert declared == {(re.sub(r"(?<!^)(?=[A-Z])", "_", row.api).lower(), *reversed(need.split()))
                         for row in rows for need, _ in row.refusals()}
@@ -261,6 +264,9 @@ def test_groups_hide_their_topics(direct: Walk) -> None:
                         lambda epoch: (BUSY_GROUP, "member", epoch, None, None, 60_000, [topic.name], None, None, []))
     join_until_assigned(direct, coordinator, "ShareGroupHeartbeat",
                         lambda epoch: (BUSY_QUEUE, "member", epoch, None, [topic.name]))
+    join = encode(Body("StreamsGroupHeartbeat", 1), streams_join(BUSY_APPLICATION, topic.name, ["walking-changelog"]))
+    response = direct.kafka(lacking("create topic"), coordinator, join)
+    assert b"Unauthorized to CREATE on topics walking-changelog" in response.data
     reset = KafkaRow("AlterShareGroupOffsets", 0, "", (IDLE_QUEUE, [(topic.name, [(0, i64(0))])]), "i")
     assert reset.error_in(direct.kafka(UNRESTRICTED, coordinator, reset.body())) == 0
 

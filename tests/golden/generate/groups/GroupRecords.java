@@ -114,6 +114,48 @@ public final class GroupRecords {
             System.out.println("partition_of:" + id + " " + id.hashCode() + " "
                 + org.apache.kafka.common.utils.Utils.abs(id.hashCode()) % 50);
         shareGroup();
+        streamsGroup();
+    }
+
+    static void streamsRecord(String name, ApiMessage key, ApiMessage value) {
+        key("streams_" + name + "_key", key);
+        value("streams_" + name, value, 0);
+    }
+
+    static void streamsGroup() {
+        streamsRecord("member", new StreamsGroupMemberMetadataKey().setGroupId("g").setMemberId("m"),
+            new StreamsGroupMemberMetadataValue().setInstanceId("i").setRackId(null).setClientId("c")
+                .setClientHost("/h").setRebalanceTimeoutMs(300000).setTopologyEpoch(1).setProcessId("p")
+                .setUserEndpoint(new StreamsGroupMemberMetadataValue.Endpoint().setHost("host").setPort(40000))
+                .setClientTags(List.of(new StreamsGroupMemberMetadataValue.KeyValue().setKey("zone").setValue("a"))));
+        streamsRecord("epoch", new StreamsGroupMetadataKey().setGroupId("g"),
+            new StreamsGroupMetadataValue().setEpoch(7).setMetadataHash(-9));
+        streamsRecord("target_epoch", new StreamsGroupTargetAssignmentMetadataKey().setGroupId("g"),
+            new StreamsGroupTargetAssignmentMetadataValue().setAssignmentEpoch(6)
+                .setAssignmentTimestamp(1700000000123L));
+        streamsRecord("target", new StreamsGroupTargetAssignmentMemberKey().setGroupId("g").setMemberId("m"),
+            new StreamsGroupTargetAssignmentMemberValue()
+                .setActiveTasks(List.of(new StreamsGroupTargetAssignmentMemberValue.TaskIds()
+                    .setSubtopologyId("0").setPartitions(List.of(2))))
+                .setStandbyTasks(List.of(new StreamsGroupTargetAssignmentMemberValue.TaskIds()
+                    .setSubtopologyId("1").setPartitions(List.of(0)))));
+        streamsRecord("current", new StreamsGroupCurrentMemberAssignmentKey().setGroupId("g").setMemberId("m"),
+            new StreamsGroupCurrentMemberAssignmentValue().setMemberEpoch(5).setPreviousMemberEpoch(4)
+                .setState(org.apache.kafka.coordinator.group.streams.MemberState.UNREVOKED_TASKS.value())
+                .setActiveTasks(List.of(new StreamsGroupCurrentMemberAssignmentValue.TaskIds()
+                    .setSubtopologyId("0").setPartitions(List.of(2)).setAssignmentEpochs(List.of(3))))
+                .setStandbyTasksPendingRevocation(List.of(new StreamsGroupCurrentMemberAssignmentValue.TaskIds()
+                    .setSubtopologyId("1").setPartitions(List.of(0)).setAssignmentEpochs(List.of(4)))));
+        var changelog = new StreamsGroupTopologyValue.TopicInfo().setName("log").setReplicationFactor((short) 3)
+            .setTopicConfigs(List.of(new StreamsGroupTopologyValue.TopicConfig().setKey("k").setValue("v")));
+        var subtopology = new StreamsGroupTopologyValue.Subtopology().setSubtopologyId("0")
+            .setSourceTopics(List.of("t")).setStateChangelogTopics(List.of(changelog))
+            .setRepartitionSinkTopics(List.of("out"))
+            .setRepartitionSourceTopics(List.of(new StreamsGroupTopologyValue.TopicInfo().setName("in").setPartitions(2)))
+            .setCopartitionGroups(List.of(new StreamsGroupTopologyValue.CopartitionGroup()
+                .setSourceTopics(List.of((short) 0)).setRepartitionSourceTopics(List.of((short) 0))));
+        streamsRecord("topology", new StreamsGroupTopologyKey().setGroupId("g"),
+            new StreamsGroupTopologyValue().setEpoch(1).setSubtopologies(List.of(subtopology)));
     }
 
     static void shareRecord(String name, ApiMessage key, ApiMessage value) {

@@ -16,7 +16,7 @@ import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.KeyValueStore;
 
 /**
- * Kafka Streams' word count, exactly once: word-count BOOTSTRAP STATE_DIRECTORY, until SIGTERM.
+ * Kafka Streams' word count, exactly once: word-count BOOTSTRAP STATE_DIRECTORY PROTOCOL, until SIGTERM.
  *
  * <p>Broker failures must not affect it. If Streams fails, the program exits with code 1.
  */
@@ -37,7 +37,7 @@ public final class WordCount {
         return builder.build();
     }
 
-    private static Properties settings(String bootstrap, String state) {
+    private static Properties settings(String bootstrap, String state, String protocol) {
         Properties settings = new Properties();
         settings.put("application.id", APPLICATION);
         settings.put("bootstrap.servers", bootstrap);
@@ -47,15 +47,18 @@ public final class WordCount {
         settings.put("num.stream.threads", "2");
         // Every single update is written, so that the judge misses none.
         settings.put("statestore.cache.max.bytes", "0");
-        // The group detects a killed instance after this time.
-        settings.put("session.timeout.ms", "6000");
-        settings.put("heartbeat.interval.ms", "1000");
+        settings.put("group.protocol", protocol);
+        if (protocol.equals("classic")) {
+            // The group detects a killed instance after this time. For a streams group, the brokers set it.
+            settings.put("session.timeout.ms", "6000");
+            settings.put("heartbeat.interval.ms", "1000");
+        }
         return settings;
     }
 
     public static void main(String[] arguments) throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
-        KafkaStreams streams = new KafkaStreams(topology(), settings(arguments[0], arguments[1]));
+        KafkaStreams streams = new KafkaStreams(topology(), settings(arguments[0], arguments[1], arguments[2]));
         streams.setStateListener((now, before) -> {
             System.out.println("word count: " + now);
             if (now == KafkaStreams.State.ERROR || now == KafkaStreams.State.NOT_RUNNING) {
