@@ -1,11 +1,12 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Debug, RelWithDebInfo or None")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "Compiler flags of the Release build type")
 project(moldau VERSION 0.5.0 LANGUAGES CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
@@ -15,6 +16,7 @@ include(CMakeDependentOption)
 cmake_dependent_option(MOLDAU_STATIC_LIBRARIES "Link gRPC, protobuf, abseil, RE2 and RocksDB into moldau" ON
                        "MOLDAU_DEVELOPMENT;EXISTS /usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/libgrpc.a" OFF)
 
+include(Compiler)
 include(Packages)
 include(Moldau)
 include(Fuzz)

@@ -4,10 +4,10 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - gxx
+  - gxx >=16
   - binutils
   - sysroot_linux-64 >=2.34
-  - cmake
+  - cmake >=4.4
   - make
   - pkg-config
   - cli11

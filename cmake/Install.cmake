@@ -3,6 +3,14 @@
 install(TARGETS moldau RUNTIME DESTINATION bin)
 # Found beside the program by `moldau lab run`, which spoils disks and clocks with them.
 install(TARGETS moldau_disk_shim moldau_clock_shim moldau_dns_shim LIBRARY DESTINATION lib/moldau)
+# Debian's standard library is older than the compiler's.
+if(MOLDAU_DEVELOPMENT)
+    install(FILES ${MOLDAU_STANDARD_LIBRARY} DESTINATION lib/moldau RENAME libstdc++.so.6)
+    install(CODE "execute_process(COMMAND strip \$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/lib/moldau/libstdc++.so.6)")
+    install(FILES /usr/share/doc/libstdc++6/copyright DESTINATION share/doc/moldau RENAME copyright.libstdc++6 OPTIONAL)
+    set_target_properties(moldau PROPERTIES INSTALL_RPATH $ORIGIN/../lib/moldau)
+    set_target_properties(moldau_client PROPERTIES INSTALL_RPATH $ORIGIN/moldau)
+endif()
 # The client library, for find_package(moldau) and pkg-config.
 install(TARGETS moldau_client LIBRARY DESTINATION lib)
 install(DIRECTORY client/include/moldau DESTINATION include)

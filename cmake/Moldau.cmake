@@ -1,9 +1,9 @@
 # One library a folder, which links only what its layer may include, and one test program beside it.
 
 add_library(moldau_options INTERFACE)
-if(MOLDAU_DEVELOPMENT AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    # A warning that CI's compiler lacks must not stop ./dev run. g++ 14 warns wrongly about absl::InlinedVector.
-    set(MOLDAU_WARNINGS -Wall -Wextra -Wno-maybe-uninitialized)
+if(MOLDAU_DEVELOPMENT AND MOLDAU_GCC_VERSION VERSION_GREATER_EQUAL 17)
+    # A warning that CI's compiler lacks must not stop ./dev run.
+    set(MOLDAU_WARNINGS -Wall -Wextra)
 elseif(MOLDAU_DEVELOPMENT)
     set(MOLDAU_WARNINGS -Wall -Wextra -Werror)
 else()
@@ -11,12 +11,13 @@ else()
     set(MOLDAU_WARNINGS -Wno-deprecated-declarations)
 endif()
 target_include_directories(moldau_options INTERFACE ${CMAKE_SOURCE_DIR})
-# What is off for GNU alone: g++ 12 warns wrongly about "text" + std::to_string(i).
+# What is off for GNU alone: after inlining, g++ warns wrongly about the inline storage of abseil's containers.
+# Debian 12's abseil includes <ciso646>, which prints a #warning.
 # -Wno-missing-field-initializers: it also fires on designated initializers, which leave out what has
 # a default on purpose.
 target_compile_options(moldau_options INTERFACE ${MOLDAU_WARNINGS}
-                       $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict;-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>
-                       -Wno-missing-field-initializers
+                       $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized;-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>
+                       -Wno-cpp -Wno-missing-field-initializers
                        -fno-omit-frame-pointer -pthread)
 # g++ otherwise collects its garbage whenever the heap has doubled from 128 MiB, which large units do many times.
 target_compile_options(moldau_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1048576>)
@@ -97,15 +98,13 @@ function(moldau_headers name)
         # No two compilations give the same bytes. ccache goes by this file instead, so that one checkout can use
         # what another one has compiled.
         set(made cmake_pch.hxx.gch)
-        string(REGEX MATCH "^[0-9]+" major ${CMAKE_CXX_COMPILER_VERSION})
-        set(compiler g++-${major} libstdc++-${major}-dev)
         if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
             set(made cmake_pch.hxx.pch)
-            set(compiler clang-${major} libstdc++-12-dev)
         endif()
-        execute_process(COMMAND dpkg-query --show ${compiler} libc6-dev libabsl-dev libfmt-dev libgmock-dev
+        execute_process(COMMAND dpkg-query --show libc6-dev libabsl-dev libfmt-dev libgmock-dev
                         OUTPUT_VARIABLE versions ERROR_QUIET)
         if(versions)
+            string(APPEND versions "${CMAKE_CXX_COMPILER_VERSION} ${MOLDAU_GCC_VERSION}\n")
             file(SHA256 ${CMAKE_SOURCE_DIR}/common/base/compiled_elsewhere.h own)
             set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
                          ${CMAKE_SOURCE_DIR}/common/base/compiled_elsewhere.h)
@@ -355,7 +354,7 @@ function(moldau_plant_faults out core namespace)
     list(TRANSFORM ARGN PREPEND ${mutated}/ OUTPUT_VARIABLE copies)
     add_custom_command(
         OUTPUT ${copies} ${mutated}/mutants.inc
-        COMMAND /usr/bin/python3 ${mutate} mutants/mutants.txt ${core} ${mutated} ${namespace}
+        COMMAND python3 ${mutate} mutants/mutants.txt ${core} ${mutated} ${namespace}
         DEPENDS ${mutate} mutants/mutants.txt ${originals}
         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
         COMMENT "Planting faults in a copy of ${core}")

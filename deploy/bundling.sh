@@ -13,12 +13,16 @@ library_paths() {
     sed -nE 's/^.*[[:space:]](\/[^ ]+) \(0x.*/\1/p' <<<"$listing" | sort -u
 }
 
+# These libraries come with the compiler, which is newer than Debian's.
+gcc_runtime='/lib(stdc\+\+|gcc_s)\.so'
+
 # packages_of SYSROOT FILE...: fails for a file that is in no package, because its licence is unknown.
 packages_of() {
-    local database=$1/var/lib/dpkg names owners name
-    shift
-    # dpkg knows some files by their names below /usr, though both are one place.
-    names=("${@#/usr}")
+    local database=$1/var/lib/dpkg names=() owners name
+    for name in "${@:2}"; do
+        # dpkg knows some files by their names below /usr, though both are one place.
+        [[ -z $1 && $name =~ $gcc_runtime ]] || names+=("${name#/usr}")
+    done
     owners=$(dpkg-query --admindir "$database" --search "${names[@]}" "${names[@]/#//usr}" 2>/dev/null || true)
     for name in "${names[@]}"; do
         [[ $owners$'\n' != *"$name"$'\n'* ]] || continue
@@ -50,4 +54,8 @@ copy_licences() {
         dpkg-query --admindir "$sysroot/var/lib/dpkg" --show \
             --showformat '${Package;-32}${source:Package}=${source:Version}\n' "${packages[@]}"
     } >"$share/doc/moldau/bundled.txt"
+    [[ -z $sysroot ]] || return 0
+    install -D -m 644 /usr/share/doc/libstdc++6/copyright "$share/doc/libstdc++6/copyright"
+    printf '%-32s%s\n' libstdc++6 "GCC $(c++ -dumpfullversion), from https://gcc.gnu.org instead of Debian" \
+        >>"$share/doc/moldau/bundled.txt"
 }

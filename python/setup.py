@@ -1,4 +1,4 @@
-"""The metadata is here, not in pyproject.toml, to support old setuptools and to compute the version."""
+"""The metadata is here, not in pyproject.toml, because it is computed."""
 
 import pathlib
 import re
@@ -21,7 +21,7 @@ setup(
     version=version(),
     description="The client for Moldau, and a pytest fixture that runs its brokers",
     license="Apache-2.0",
-    python_requires=">=3.9",
+    python_requires=">=3.14",
     install_requires=["grpcio>=1.51", "protobuf>=3.20"],
     extras_require={"snappy": ["python-snappy"], "lz4": ["lz4"], "zstd": ["zstandard"]},
     packages=["moldau", "moldau_broker"],

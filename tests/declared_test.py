@@ -12,11 +12,12 @@ from tools import declared, dependencies
 pytestmark = pytest.mark.skipif(not shutil.which("dpkg-query"), reason="needs Debian's package database")
 
 PLANTED = {
-    "tools/packages.txt": "build g++\nbuild cmake\nbuild ninja-build\nbuild libprotobuf-dev\n"
-                          "test libsnappy-dev\ntest python3-pytest\n",
+    "tools/packages.txt": "build build-essential\nbuild ninja-build\nbuild libprotobuf-dev\n"
+                          "test libsnappy-dev\n",
+    "tools/requirements.txt": "pytest==9\nPyYAML==6\n",
     "tools/undeclared.txt": "exempt.sh kcat  # a reason\n",
     "CMakePresets.json": '{"version": 6, "configurePresets": [{"name": "release", "generator": "Ninja"}]}',
-    "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(planted CXX)\nfind_library(ISAL isal)\n"
+    "CMakeLists.txt": "cmake_minimum_required(VERSION 4.4)\nproject(planted CXX)\nfind_library(ISAL isal)\n"
                       "add_executable(main main.cc)\ntarget_link_libraries(main ${ISAL} uring z dl)\n"
                       "add_custom_target(generate COMMAND protoc --version)\n",
     "main.cc": '#include <vector>\n#include <zlib.h>\n#include <google/protobuf/compiler/parser.h>\n'
@@ -36,7 +37,7 @@ def test_each_kind_of_undeclared_dependency_is_found(tmp_path, monkeypatch):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(text)
     (tmp_path / "bin/homemade").chmod(0o755)
-    monkeypatch.setenv("PATH", f"/usr/bin:{tmp_path}/bin")
+    monkeypatch.setenv("PATH", f"{tmp_path}/bin", prepend=":")
     subprocess.run(["git", "init", "--quiet", tmp_path], check=True)
     found = {re.sub(r" /\S+/", " ", line.partition(",")[0]) for line in declared.problems(declared.Project(tmp_path))}
     assert found == {
@@ -45,9 +46,8 @@ def test_each_kind_of_undeclared_dependency_is_found(tmp_path, monkeypatch):
         "CMakeLists.txt: library libisal.so needs libisal-dev",
         "CMakeLists.txt: library -luring needs liburing-dev",
         "CMakeLists.txt: program protoc needs protobuf-compiler",
-        "test.py: module yaml needs python3-yaml",
         "test.py: module kafka needs python3-kafka",
-        "test.py: module only_on_pypi comes from no installed Debian package",
+        "test.py: module only_on_pypi is in no requirements file or Debian package",
         "test.py: program kcat needs kcat",
         "script.sh: program zsh needs zsh",
         "script.sh: program homemade is homemade",

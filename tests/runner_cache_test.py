@@ -30,7 +30,7 @@ FILES = ("data/file", "data/scripts/first", "data/unread", "docs/page.md", "test
 
 
 def compile_cpp(source, *arguments):
-    subprocess.run(["g++", "-std=c++20", f"-I{ROOT}", "-xc++", "-", "-xnone", *arguments], input=source, text=True,
+    subprocess.run(["g++", "-std=c++23", f"-I{ROOT}", "-xc++", "-", "-xnone", *arguments], input=source, text=True,
                    check=True)
 
 

@@ -4,7 +4,7 @@
 # module of bench/ or the sections of that run that NAME stands for. Only these take the options.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-[[ ${1:--} != -* ]] || exec /usr/bin/python3 -m bench.suite.run "$@"
+[[ ${1:--} != -* ]] || exec python3 -m bench.suite.run "$@"
 wanted=$1
 shift
 ran=0
@@ -17,16 +17,16 @@ for program in build/release/*_bench; do
     ran=1
 done
 case $wanted in
-run) exec /usr/bin/python3 -m bench.suite.run "$@" ;;
-cluster) exec /usr/bin/python3 -m bench.suite.run --only events --only large --only failover "$@" ;;
-partitions | transactions) exec /usr/bin/python3 -m bench.suite.run --only "$wanted" "$@" ;;
+run) exec python3 -m bench.suite.run "$@" ;;
+cluster) exec python3 -m bench.suite.run --only events --only large --only failover "$@" ;;
+partitions | transactions) exec python3 -m bench.suite.run --only "$wanted" "$@" ;;
 esac
 for module in broker.noisy_neighbor broker.scale broker.schemas broker.size clients.client \
     clients.client_failover clients.python_producer controller.controller \
     groups.groups replication.distance replication.failover replication.link replication.profile_leader \
     replication.small_batches replication.slow_disk replication.tail security.security storage.bucket \
     storage.compaction; do
-    [[ $wanted != "${module#*.}" ]] || exec /usr/bin/python3 -m "bench.$module" "$@"
+    [[ $wanted != "${module#*.}" ]] || exec python3 -m "bench.$module" "$@"
 done
 if ((!ran)); then
     printf 'no benchmark has "%s" in its name\n' "$wanted" >&2

@@ -1,4 +1,4 @@
-"""./dev declared: fails for a header, library, program or Python module that tools/packages.txt does not bring.
+"""./dev declared: fails for a header, library, program or Python module that ./dev does not install.
 
 A build or test fails by itself for something that this machine lacks. This check finds what the machine has from
 another source. It reads dpkg's database, so it needs no network and compiles nothing.
@@ -7,6 +7,7 @@ another source. It reads dpkg's database, so it needs no network and compiles no
 import argparse
 import fnmatch
 import functools
+import importlib.metadata
 import os
 import re
 import shutil
@@ -32,7 +33,11 @@ SCOPES = {
     "*": "build test",
 }
 PROGRAM_FOLDERS = ("/usr/bin", "/usr/sbin")
+# These programs come from tools/toolchain.sh.
+TOOLCHAIN = {"cc", "c++", "gcc", "g++", "cmake", "ccmake", "cpack", "ctest", "python3", "java", "javac", "keytool",
+             "mvn", "node", "npm"}
 DEBIAN_MODULES = Path("/usr/lib/python3/dist-packages")
+distributions = functools.cache(importlib.metadata.packages_distributions)
 
 
 def output_of(*command: str | Path) -> str:
@@ -96,6 +101,18 @@ def include_folders() -> list[str]:
 
 
 @functools.cache
+def toolchain_folders() -> list[Path]:
+    """The folders with the files of the compiler and of CMake."""
+    compiler = Path(os.path.normpath(output_of("c++", "-print-libgcc-file-name").strip())).parent
+    cmake = re.findall(r'CMAKE_ROOT "(.*)"', output_of("cmake", "--system-information"))
+    return [compiler, *map(Path, cmake)]
+
+
+def is_of_toolchain(path: Path) -> bool:
+    return path.name in TOOLCHAIN or any(map(Path(os.path.normpath(path)).is_relative_to, toolchain_folders()))
+
+
+@functools.cache
 def locate(use: Use) -> Path | None:
     """The file that provides it on this machine."""
     candidates = [Path(use.name)]
@@ -148,7 +165,7 @@ class Project:
             yield from (use for use in dependencies.in_shell(command) if "/" not in use.name)
 
     def provides(self, folder: Path, use: Use) -> bool:
-        """Whether it is part of the project, of Python itself, or of a requirements file in the folder."""
+        """Whether it is part of the project, of Python itself, or of the requirements of the tools or the folder."""
         if use.kind != "module":
             return use.kind == "header" and (self.root / use.name).exists()
         top = use.name.partition(".")[0]
@@ -157,8 +174,10 @@ class Project:
         for base in (self.root, folder, self.root / "python", self.root / "tests", self.root / "tools"):
             if (base / f"{top}.py").exists() or any((base / top).glob("*.py")):
                 return True
-        return any(row[0].partition("==")[0].replace("-", "_").lower() == top
-                   for path in folder.glob("*requirements.txt") for row in rows(path))
+        wanted = {name.replace("-", "_").lower() for name in [top, *distributions().get(top, [])]}
+        return any(row[0].partition("==")[0].replace("-", "_").lower() in wanted
+                   for base in (folder, self.root / "tools") for path in base.glob("*requirements.txt")
+                   for row in rows(path))
 
     def exempts(self, file: str, use: Use) -> bool:
         name = use.name.partition(".")[0] if use.kind == "module" else use.name
@@ -181,7 +200,9 @@ class Scope:
             return None
         path = locate(use)
         if path is None:
-            return "comes from no installed Debian package" if use.kind == "module" else None
+            return "is in no requirements file or Debian package" if use.kind == "module" else None
+        if is_of_toolchain(path) or (use.kind == "program" and path.is_relative_to(sys.prefix)):
+            return None
         owner = self.dpkg.owner(path)
         if owner is None:
             return f"is {path}, which comes from no Debian package"
@@ -202,7 +223,8 @@ def main() -> None:
     if not shutil.which("dpkg-query"):
         sys.exit("./dev declared reads dpkg's database: run it on Debian")
     if found := sorted(set(problems(Project(Path(__file__).resolve().parents[1])))):
-        sys.exit("\n".join([*found, "Add the packages to tools/packages.txt, or exemptions to tools/undeclared.txt."]))
+        sys.exit("\n".join([*found, "Add them to tools/packages.txt or tools/requirements.txt, or exempt them in "
+                                    "tools/undeclared.txt."]))
     print("all dependencies are declared")
 
 

@@ -84,10 +84,8 @@ follow_readme() {
 }
 
 ((EUID == 0)) || usage_error "fresh mounts file systems, so run it as root"
-if [[ $system == conda ]]; then
-    program=$(command -v micromamba) || usage_error "fresh conda needs micromamba (https://mamba.readthedocs.io) on PATH"
-    binds+=(--bind "$program:/usr/local/bin/micromamba")
-fi
+program=$(command -v micromamba) || usage_error "fresh needs micromamba (https://mamba.readthedocs.io) on PATH"
+binds+=(--bind "$program:/usr/local/bin/micromamba")
 setup fresh
 prepare_root
 if [[ $system == conda ]]; then

@@ -26,12 +26,12 @@ note "shellcheck on dev, .ci/run and ${#scripts[@]} scripts"
 shellcheck --shell=bash --external-sources dev .ci/run "${scripts[@]}" || failed=1
 
 note "words that only this project uses"
-/usr/bin/python3 tests/wording.py || failed=1
-/usr/bin/python3 -B tests/code_wording.py || failed=1
+python3 tests/wording.py || failed=1
+python3 -B tests/code_wording.py || failed=1
 
 mapfile -t programs < <(present '*.py')
 note "python syntax of ${#programs[@]} files"
-/usr/bin/python3 - "${programs[@]}" <<'PYTHON' || failed=1
+python3 - "${programs[@]}" <<'PYTHON' || failed=1
 import ast, sys
 for path in sys.argv[1:]:
     ast.parse(open(path, encoding="utf-8").read(), path)
@@ -40,22 +40,17 @@ PYTHON
 mapfile -t programs < <(checked '*.py')
 mapfile -t typed < <(checked '*.py' ':!tests' && checked 'tests/harness/*.py' 'tests/runner/*.py' 'tests/soak/*.py')
 note "ruff on ${#programs[@]} files, mypy on ${#typed[@]}"
-PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 - <<'PYTHON'
-import pathlib
-from tests.support import registries
-registries.python_environment(pathlib.Path("build/lint"), pathlib.Path("tools/lint-requirements.txt"))
-PYTHON
 if ((${#programs[@]})); then
-    build/lint/bin/ruff check --quiet --cache-dir build/lint/ruff "${programs[@]}" || failed=1
+    ruff check --quiet --cache-dir build/lint/ruff "${programs[@]}" || failed=1
 fi
 if ((${#typed[@]})); then
-    build/lint/bin/mypy --strict --allow-untyped-calls --ignore-missing-imports --follow-imports=silent \
+    mypy --strict --allow-untyped-calls --no-site-packages --ignore-missing-imports --follow-imports=silent \
         --cache-dir build/lint/mypy "${typed[@]}" || failed=1
 fi
 
 mapfile -t go_files < <(checked '*.go')
 note "gofmt on ${#go_files[@]} files"
-go_bin=$(/usr/bin/python3 -B -c 'from tests.support import registries; print(registries.go_toolchain())')
+go_bin=$(python3 -B -c 'from tests.support import registries; print(registries.go_toolchain())')
 if ! unformatted=$("$go_bin/gofmt" -d "${go_files[@]}") || [[ -n $unformatted ]]; then
     printf '%s\n' "$unformatted"
     failed=1
@@ -64,7 +59,7 @@ if [[ ${1:-} != --quick ]]; then
     note "go vet on tests/clients/go"
     CGO_ENABLED=0 "$go_bin/go" -C tests/clients/go vet ./... || failed=1
     note "clang-tidy"
-    tools/tidy.py "$@" || failed=1
+    python3 -B tools/tidy.py "$@" || failed=1
 fi
 if ((failed)); then
     note "lint failed"

@@ -1,4 +1,6 @@
-# Sourced by ./dev: progress lines, and the Debian packages that a verb needs.
+# Sourced by ./dev: progress lines, and the Debian packages and the tools that a verb needs.
+# shellcheck source=tools/toolchain.sh
+source tools/toolchain.sh
 
 step() {
     printf '==> [%3ds] %s\n' "$SECONDS" "$*"
@@ -24,8 +26,8 @@ missing_packages() {
     done <tools/packages.txt
 }
 
-# setup GROUP...: installs what is missing, with apt-get, as root or by sudo.
-setup() {
+# install_packages GROUP...: installs what is missing, with apt-get, as root or by sudo.
+install_packages() {
     local as_root=() missing log=build/packages.log
     if ! command -v dpkg-query >/dev/null; then
         step "this is not Debian: its packages are not checked (see docs/building.md)"
@@ -58,4 +60,10 @@ setup() {
         exit 1
     fi
     step "installed them"
+}
+
+# setup GROUP...
+setup() {
+    install_packages "$@"
+    setup_toolchain "$@"
 }

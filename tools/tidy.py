@@ -95,7 +95,7 @@ def findings_in(unit: Unit, linted: set[pathlib.Path]) -> list[str]:
     with tempfile.NamedTemporaryFile("w", suffix=".cc", dir=BUILD) as file:
         file.writelines(f'#include "{source}"\n' for source in unit.sources)
         file.flush()
-        done = subprocess.run(["clang-tidy-16", "--quiet", file.name, "--", *unit.flags],
+        done = subprocess.run(["clang-tidy-22", "--quiet", file.name, "--", *unit.flags],
                               cwd=BUILD, check=False, capture_output=True, text=True)
     # Findings are warnings, so a failure means that the unit does not compile.
     if done.returncode:

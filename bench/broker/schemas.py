@@ -86,7 +86,7 @@ def look_up(url: str, seconds: float) -> int:
     return responses
 
 
-def acknowledgement_times(url: str, numbers: "itertools.count[int]", seconds: float) -> list[float]:
+def acknowledgement_times(url: str, numbers: itertools.count[int], seconds: float) -> list[float]:
     """Registers one schema after the other, and ends with an acknowledgement."""
     registry, times = Registry(url), [time.monotonic()]
 

@@ -27,7 +27,7 @@ class MemoryCap:
         self.limit_file = self.group / ("memory.limit_in_bytes" if is_v1 else "memory.max")
         self.max_bytes = max_bytes
 
-    def __enter__(self) -> "MemoryCap":
+    def __enter__(self) -> MemoryCap:
         self.group.mkdir()
         self.limit_file.write_text(str(self.max_bytes), encoding="ascii")
         return self

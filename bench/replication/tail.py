@@ -40,7 +40,7 @@ SECONDS, QUICK_SECONDS, WARM_UP_SECONDS = 20, 3, 3
 MANY_SECONDS, MANY_WARM_UP_SECONDS = 40, 20
 # The JVM discards compiled code at the end of its first loads, so one long load would not warm it up.
 CLIENT_WARM_UP_SECONDS = (8, 8, 8, 8, 8)
-WITHOUT_IO_URING = (sys.executable, str(ROOT / "bench/common/without_io_uring.py"))
+WITHOUT_IO_URING = ("/usr/bin/python3", str(ROOT / "bench/common/without_io_uring.py"))
 STAGES = ("queue", "append", "sync", "followers", "response")
 BARE = "bare"
 ONE_REPLICA = "min.insync.replicas=1\n"

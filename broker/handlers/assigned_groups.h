@@ -16,7 +16,7 @@ template <class Request, class Response>
 bool reply_if_heartbeat_denied(const Call& call, const Request& request, Reply<Response>& reply) {
     using rights::Operation;
     using rights::ResourceType;
-    constexpr kafka::ApiKey api = Request::api.key;  // with auto, clang 16 rejects right()
+    constexpr kafka::ApiKey api = Request::api.key;
     constexpr auto to_read = kafka::right(api, Operation::read, ResourceType::group);
     constexpr auto to_see = kafka::right(api, Operation::describe, ResourceType::topic);
     if (reply_if_denied(call, to_read, request.group_id, reply)) return true;
@@ -67,7 +67,7 @@ void describe_assigned_groups(CallPtr call, Request request, Reply<Response> rep
                               const std::optional<kafka::Error>& disabled, Describe describe) {
     using rights::Operation;
     using rights::ResourceType;
-    constexpr kafka::ApiKey api = Request::api.key;  // with auto, clang 16 rejects right()
+    constexpr kafka::ApiKey api = Request::api.key;
     static constexpr auto group_right = kafka::right(api, Operation::describe, ResourceType::group);
     static constexpr auto topic_right = kafka::right(api, Operation::describe, ResourceType::topic);
     static constexpr auto group_id = &Response::DescribedGroup::group_id;

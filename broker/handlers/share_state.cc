@@ -54,7 +54,7 @@ void submit_share_state(const Call& call, share::state::Request request,
 template <class Request, class Response, class Translate>
 void serve_share_state(const CallPtr& call, const Request& request, Reply<Response> reply,
                        Translate translate) {
-    constexpr kafka::ApiKey api = Request::api.key;  // with auto, clang 16 rejects right()
+    constexpr kafka::ApiKey api = Request::api.key;
     constexpr auto right =
         kafka::right(api, rights::Operation::cluster_action, rights::ResourceType::cluster);
     const auto denial = authorization_error(*call, right);

@@ -6,7 +6,7 @@
 
 namespace base {
 
-/// A value or an error of a domain's own type (C++23's std::expected, as far as it is used here).
+/// A value or an error of a domain's own type. Unlike std::expected, it checks every access.
 template <class T, class E>
 class [[nodiscard]] Expected {
   public:

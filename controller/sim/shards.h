@@ -1,6 +1,7 @@
 #pragma once
 #include <deque>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "common/base/check.h"
@@ -63,7 +64,7 @@ class SimShards : public io::Shards {
         }
         io::EventLoop& loop() override {
             CHECK(false) << "there is no event loop here";
-            __builtin_unreachable();
+            std::unreachable();
         }
         std::deque<base::Function<void()>> queue;
 

@@ -24,7 +24,8 @@ install -m 755 -t "$root/usr/bin" "${tools[@]}"
 "$sources/deploy/docker/drop-in.sh" "$root"
 
 needed=$(ldd "$program" "${tools[@]}" | library_paths)
-mapfile -t libraries <<<"$needed"
+mapfile -t libraries < <(grep -vE "$gcc_runtime" <<<"$needed")
+grep -E "$gcc_runtime" <<<"$needed" | xargs install -D --strip -m 644 -t "$root/usr/lib"
 # What the program finds by name: ciphers of old key stores, and the letters beyond ASCII for names of users.
 libraries+=(/usr/lib/*/ossl-modules/legacy.so /usr/lib/locale/C.utf8/LC_CTYPE)
 cp --parents --dereference "${libraries[@]}" "$root"

@@ -1,7 +1,5 @@
 """Tracks broker addresses, and backs off from those that fail."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

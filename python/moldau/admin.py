@@ -1,7 +1,5 @@
 """Creates topics."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Exponential back-off."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 _MAX_DOUBLINGS = 10  # keeps the power from overflowing a float

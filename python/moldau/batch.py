@@ -1,7 +1,5 @@
 """Record batches in Kafka's format 2: https://kafka.apache.org/documentation/#recordbatch"""
 
-from __future__ import annotations
-
 import functools
 import math
 import struct
@@ -102,7 +100,7 @@ class Batch:
             self.messages.append(waiting.popleft())
         self.size = size  # an upper bound, without compression
         self.count = len(self.messages)
-        created_at, timestamps, bodies, futures = zip(*self.messages)
+        created_at, timestamps, bodies, futures = zip(*self.messages, strict=False)
         self.created_at: float = created_at[0]
         self.futures = [(index, future) for index, future in enumerate(futures) if future] if any(futures) else []
         self._first_ms, self._max_ms = timestamps[0], max(timestamps)

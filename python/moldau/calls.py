@@ -1,7 +1,5 @@
 """A consumer's recurring calls: fetches, group membership, committed offsets and topic metadata."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import queue

@@ -1,7 +1,5 @@
 """Requests to a cluster, with retries, and the cache of topic metadata."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The codecs of record batches. Only producers need them: brokers decompress for consumers."""
 
-from __future__ import annotations
-
 import gzip
 import importlib
 from collections.abc import Callable

@@ -1,14 +1,11 @@
 """The consumer."""
 
-from __future__ import annotations
-
 import contextlib
 import datetime
 import functools
 import operator
 import time
 from collections.abc import Callable, Iterator, Mapping
-from typing import Generic
 
 from moldau import errors
 from moldau.calls import NEWEST, OLDEST, Member, Source, TopicPartition, offset_fetch_request
@@ -16,13 +13,13 @@ from moldau.cluster import Cluster, TopicMetadata
 from moldau.errors import Error
 from moldau.links import Closed
 from moldau.reader import Reader
-from moldau.serialization import Key, Record, Value, check_callable, check_topics, deserialize
+from moldau.serialization import Record, check_callable, check_topics, deserialize
 from moldau.tls import Tls
 
 _RESETS = {None: None, "earliest": OLDEST, "latest": NEWEST}
 
 
-class Consumer(Generic[Key, Value]):
+class Consumer[Key = bytes, Value = bytes]:
     """Reads records from topics, in order within each partition. Iterating over it blocks until more records arrive:
 
         for record in moldau.Consumer("localhost:19092", "greetings"):
@@ -131,7 +128,7 @@ class Consumer(Generic[Key, Value]):
         with self._reader.exclusive():
             sources = self._sources(topic, partition)
             starts = [self._start((topic, source.partition), to) for source in sources]
-            for source, start in zip(sources, starts):
+            for source, start in zip(sources, starts, strict=False):
                 self._reader.read(Source(topic, source.partition, start, source.topic_id, explicit=True))
 
     def assign(self, topic: str, *partitions: int, start: int | datetime.datetime | None = None) -> None:

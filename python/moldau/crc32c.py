@@ -4,8 +4,6 @@ Byte by byte, Python manages about 10 MB/s, so long inputs are folded first. x^5
 x^426 + 1, so a bit can be removed by adding it to a few later bits. Python's integers do that for thousands of bits at
 a time, at hundreds of MB/s."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 _POLYNOMIAL = 0x82F63B78  # reflected: x^31 is bit 0

@@ -1,7 +1,5 @@
 """The client's exception, and Kafka's error codes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 # https://kafka.apache.org/protocol#protocol_error_codes

@@ -1,7 +1,5 @@
 """Recognizes a Kafka listener, which gRPC can't distinguish from a broker that is restarting."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import ssl

@@ -17,8 +17,6 @@ none. TOPICS are those of the group, with commas between them.
 Without arguments it only responds with `end`, which shows that the package can be imported.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import logging
@@ -116,7 +114,7 @@ class Receiver:
     def committed(self, *words: str) -> list[str]:
         with contextlib.suppress(moldau.Error):
             if all((self._consumer.committed(*self._tps[int(index)]) or 0) >= int(end)
-                   for index, end in zip(words[::2], words[1::2])):
+                   for index, end in zip(words[::2], words[1::2], strict=False)):
                 return ["yes"]
         return []
 

@@ -1,7 +1,5 @@
 """The connections to the brokers of a cluster."""
 
-from __future__ import annotations
-
 import contextlib
 import logging
 import os

@@ -6,8 +6,6 @@ works with any release of protobuf, and does not clash with a program's own stub
     protoc --descriptor_set_out=python/moldau/broker.binpb proto/broker.proto
 """
 
-from __future__ import annotations
-
 import pkgutil
 from typing import Any, NamedTuple
 

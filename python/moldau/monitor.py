@@ -1,7 +1,5 @@
 """Detects a broker that is cut off or frozen while calls wait for it, and fails those calls."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import queue

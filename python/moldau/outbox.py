@@ -1,7 +1,5 @@
 """A producer's unacknowledged records, by topic and partition."""
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from typing import Any
@@ -156,7 +154,7 @@ class Topic:
         self.id, self.count = metadata.id, len(metadata.leaders)
         for index in range(len(self.partitions), self.count):
             self.partitions.append(Partition(self, index))
-        for partition, leader in zip(self.partitions, metadata.leaders):
+        for partition, leader in zip(self.partitions, metadata.leaders, strict=False):
             partition.leader = leader
 
     def choose(self, key: bytes | None, index: int | None, size: int) -> Partition:

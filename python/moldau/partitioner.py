@@ -1,7 +1,5 @@
 """Maps a key to a partition, as Kafka's clients do."""
 
-from __future__ import annotations
-
 import struct
 
 _FACTOR = 0x5BD1E995

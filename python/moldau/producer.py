@@ -1,14 +1,12 @@
 """The producer."""
 
-from __future__ import annotations
-
 import contextlib
 import operator
 import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
-from typing import Any, Generic, NamedTuple
+from typing import Any, NamedTuple
 
 from moldau import errors
 from moldau.batch import MAX_BATCH_BYTES, encode_body, memory_of
@@ -17,7 +15,7 @@ from moldau.compression import codec_named
 from moldau.errors import Error
 from moldau.outbox import Partition, Topic
 from moldau.schedule import Schedule, Task
-from moldau.serialization import Data, Headers, KeyIn, ValueIn, check_callable, serialize
+from moldau.serialization import Data, Headers, check_callable, serialize
 from moldau.tls import Tls
 
 _MAX_WORKERS = 100  # each has one call in flight, and brokers serve 256 per connection
@@ -37,7 +35,7 @@ class Position(NamedTuple):
     offset: int
 
 
-class Producer(Generic[KeyIn, ValueIn]):
+class Producer[KeyIn = Data, ValueIn = Data]:
     """Sends records. Each record is either written exactly once, in order within its partition, or reported as failed.
     This holds across leader changes and lost connections. A record is acknowledged once all in-sync replicas have it on
     disk.
@@ -275,7 +273,7 @@ class Producer(Generic[KeyIn, ValueIn]):
                 outcomes = self._send(live) if live else []
             except Exception as failure:  # or flush() would wait forever
                 outcomes = [failure] * len(live)
-            for partition, outcome in zip(live, outcomes):
+            for partition, outcome in zip(live, outcomes, strict=False):
                 self._handle_outcome(partition, outcome)
             # The first retry is immediate. Further ones happen only for a partition that is sent by itself.
             for partition in retries:

@@ -1,7 +1,5 @@
 """A consumer's assignment, positions and fetch loop."""
 
-from __future__ import annotations
-
 import math
 import queue
 import time

@@ -3,9 +3,7 @@
 A call costs Python far more than a record, so the partitions of one leader share a call. Their batches grow while the
 leader has the maximum number of calls in flight."""
 
-from __future__ import annotations
-
-from typing import NamedTuple, Union
+from typing import NamedTuple
 
 from moldau.outbox import Partition
 
@@ -14,7 +12,7 @@ _MAX_BUNDLE_BATCHES = 256  # the brokers' limit
 _MAX_BUNDLE_BYTES = 2 << 20  # no batch is added beyond this
 
 # The id of a leader, or a partition that is sent by itself.
-Destination = Union[int, Partition]
+Destination = int | Partition
 
 
 class Task(NamedTuple):

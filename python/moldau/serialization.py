@@ -1,49 +1,23 @@
 """Keys, values and headers: from a program's objects to bytes, and back."""
 
-from __future__ import annotations
+from collections.abc import Buffer, Callable, Mapping, Sequence
+from typing import Any, NamedTuple
 
-import array
-from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple, Union
+Data = str | Buffer
+Headers = Mapping[str, Data | None] | Sequence[tuple[str, Data | None]]
 
-# Any other object with the buffer protocol is sent as its bytes too, but Python 3.9 has no name for that type.
-Data = Union[str, bytes, bytearray, memoryview, "array.array[Any]"]
-Headers = Union[Mapping[str, Union[Data, None]], Sequence[tuple[str, Union[Data, None]]]]
 
-if TYPE_CHECKING:  # defaults and generic named tuples need a newer Python at run time
-    from typing import Generic
+class Record[Key = bytes, Value = bytes](NamedTuple):
+    """A consumed record. `key` and `value` are bytes, or the results of the consumer's deserializers, or None.
+    `timestamp_ms` counts from the Unix epoch. `headers` is a tuple of (name, value) pairs."""
 
-    from typing_extensions import TypeVar
-
-    KeyIn = TypeVar("KeyIn", default=Data)
-    ValueIn = TypeVar("ValueIn", default=Data)
-    Key = TypeVar("Key", default=bytes)
-    Value = TypeVar("Value", default=bytes)
-
-    class Record(NamedTuple, Generic[Key, Value]):
-        topic: str
-        partition: int
-        offset: int
-        timestamp_ms: int  # since the Unix epoch
-        key: Key | None
-        value: Value | None
-        headers: tuple[tuple[str, bytes | None], ...]
-else:
-    from typing import TypeVar
-
-    KeyIn, ValueIn, Key, Value = map(TypeVar, ("KeyIn", "ValueIn", "Key", "Value"))
-
-    class Record(NamedTuple):
-        """A consumed record. `key` and `value` are bytes, or the results of the consumer's deserializers, or None.
-        `timestamp_ms` counts from the Unix epoch. `headers` is a tuple of (name, value) pairs."""
-
-        topic: str
-        partition: int
-        offset: int
-        timestamp_ms: int
-        key: Key | None
-        value: Value | None
-        headers: tuple[tuple[str, bytes | None], ...]
+    topic: str
+    partition: int
+    offset: int
+    timestamp_ms: int
+    key: Key | None
+    value: Value | None
+    headers: tuple[tuple[str, bytes | None], ...]
 
 
 class DeserializationError(Exception):

@@ -1,20 +1,16 @@
 """The share consumer, which reads topics as a queue."""
 
-from __future__ import annotations
-
 import functools
 import math
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
-from typing import Any, Generic
+from typing import Any
 
 from moldau.cluster import Cluster
 from moldau.links import Closed
 from moldau.serialization import (
     DeserializationError,
-    Key,
-    Value,
     check_callable,
     check_topics,
     deserialize,
@@ -25,7 +21,7 @@ from moldau.tls import Tls
 
 
 @dataclass(frozen=True)
-class ShareRecord(Generic[Key, Value]):
+class ShareRecord[Key = bytes, Value = bytes]:
     """A record that is locked for one ShareConsumer. It has the fields of a Record, and `delivery_count`, which is 1
     for the first delivery."""
 
@@ -40,7 +36,7 @@ class ShareRecord(Generic[Key, Value]):
     _call: object = field(default=None, repr=False, compare=False)  # holds the lock
 
 
-class ShareConsumer(Generic[Key, Value]):
+class ShareConsumer[Key = bytes, Value = bytes]:
     """Reads topics as a queue (KIP-932). The members of a share group, which may use any Kafka client, read the same
     partitions, and each record is locked for one of them at a time:
 

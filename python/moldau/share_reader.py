@@ -1,7 +1,5 @@
 """A share consumer's ShareConsume call and its acknowledgements."""
 
-from __future__ import annotations
-
 import contextlib
 import enum
 import functools
@@ -240,7 +238,7 @@ class ShareReader:
         self._handle_reply(reply)
 
     def _handle_reply(self, reply: Any) -> None:
-        for row, result in zip(self._sent, reply.results):
+        for row, result in zip(self._sent, reply.results, strict=False):
             self._add_results(row, Error(result.error_code, result.error_message) if result.error_code else None)
         self._sent = []
         if reply.error_code:

@@ -1,7 +1,5 @@
 """Reads and validates the files for TLS connections."""
 
-from __future__ import annotations
-
 import codecs
 import contextlib
 import dataclasses
@@ -60,7 +58,7 @@ def read(tls: Tls) -> Keys:
     # The ssl module reads keys from files only. Only this user can enter the directory.
     with tempfile.TemporaryDirectory() as directory:
         paths = {name: pathlib.Path(directory, name) for name in Keys._fields}
-        for path, text in zip(paths.values(), keys):
+        for path, text in zip(paths.values(), keys, strict=False):
             path.write_bytes(text)
         _check(Tls(**paths), tls)
     return keys

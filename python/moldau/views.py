@@ -4,8 +4,6 @@ Such a broker does not fail its calls, and does not know that others have taken 
 omit it as soon as the controller has fenced it.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """A temporary cluster, operated through `moldau local`."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

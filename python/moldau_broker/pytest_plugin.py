@@ -1,7 +1,5 @@
 """The fixture `moldau_cluster`. pytest finds this module through the package's entry point."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -115,7 +115,7 @@ TEST_F(CoordinatorTest, RecordsOfOtherKindsOfGroupsAreLeftAlone) {
     coordinators->commit(shards.at(0), commit_request(5), client(8), into(answer));
     shards.settle();
     kafka::BatchBuilder builder({.compression = {kafka::Codec::lz4}});
-    builder.add(1, std::string_view("\0\21new", 5), "kind");
+    builder.add(1, std::string_view("\0\77new", 5), "kind");
     auto batch = std::move(builder).build();
     partition->append(batch, replication::Acks::all, milliseconds(1'000), [](auto) {});
     shards.settle();

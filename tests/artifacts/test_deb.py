@@ -2,9 +2,9 @@
 
 from tests.artifacts.roots import FAILOVER, LAB, empty_root
 
-# Header-only or linked statically.
+# Header-only, linked statically, or included.
 BUILT_IN = ("libabsl-dev", "libboost1.81-dev", "libcli11-dev", "libgrpc-dev", "libprotobuf-dev", "libre2-dev",
-            "librocksdb-dev", "nlohmann-json3-dev")
+            "librocksdb-dev", "libstdc++6", "nlohmann-json3-dev")
 
 
 def test_it_installs_serves_and_is_removed():

@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import sys
 
 import pytest
 
@@ -75,7 +76,7 @@ def install_go(example, folder):
 
 
 def install_python(example, folder):
-    install_step(["/usr/bin/python3", "-m", "venv", folder / "env"])
+    install_step([sys.executable, "-m", "venv", folder / "env"])
     install_step([folder / "env/bin/pip", "install", "--quiet", "testcontainers==4.15.0", "packaging"])
     return [folder / "env/bin/python", "-c",
             f"import os, subprocess\n{example}    subprocess.run([os.environ['ROUND_TRIP'], brokers], check=True)"]

@@ -7,8 +7,10 @@ import pytest
 
 from tests.artifacts.dist import DIST, assert_glibc_2_34_suffices, assert_licences
 from tests.artifacts.roots import FAILOVER, PROGRAM_FAULTS, SYSTEMS, empty_root
+from tests.deploy.manifests import output
 from tests.harness.paths import ROOT
 
+PYTHON = (ROOT / ".python-version").read_text(encoding="ascii").strip()
 ACTIVATE = 'source "$HOME/my env/bin/activate"\n'
 OWN_CLIENT_TEST = """
 import moldau, pytest
@@ -33,8 +35,11 @@ def test_own_client(moldau_cluster, fault):
 @pytest.fixture(scope="module", params=SYSTEMS)
 def root(request):
     with empty_root(request.param) as root:
-        root.install("python3-venv")
-        root.run(f'python3 -m venv "$HOME/my env"\n{ACTIVATE}'
+        # Debian's Python is too old.
+        output("micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge",
+               "--prefix", root.path / "opt/python", "--relocate-prefix", "/opt/python", f"python={PYTHON}",
+               timeout=900)
+        root.run(f'/opt/python/bin/python3 -m venv "$HOME/my env"\n{ACTIVATE}'
                  "pip install --quiet --no-compile /dist/*.whl pytest pytest-xdist kafka-python confluent-kafka",
                  online=True)
         yield root

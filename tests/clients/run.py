@@ -119,24 +119,24 @@ class Go:
         self.environment["MOLDAU_TEST_DRIVER"] = str(go_program(HERE / "go" / "driver"))
 
     def command(self) -> list[str]:
-        return ["/usr/bin/python3", *suite_module("go")]
+        return [sys.executable, *suite_module("go")]
 
 
 CLIENTS = {
     "kafka-python-2.0.2": DebianPython("kafka_python", "kafka"),
-    "kafka-python-3.0.12": VenvPython("kafka_python"),
+    "kafka-python-3.0.13": VenvPython("kafka_python"),
     "confluent-kafka-1.7.0": DebianPython("confluent_kafka", "confluent_kafka"),
-    "confluent-kafka-2.16.1": VenvPython("confluent_kafka"),
+    "confluent-kafka-2.16.2": VenvPython("confluent_kafka"),
     "kcat-1.7.1": DebianPython("kcat", "/usr/bin/kcat"),
     "kafkajs-2.2.4": Node(),
-    "aiokafka-0.14.0": VenvPython("aiokafka"),
-    "franz-go-1.22.3": Go("franz-go"),
-    "sarama-1.62.0": Go("sarama"),
+    "aiokafka-0.15.0": VenvPython("aiokafka"),
+    "franz-go-1.22.6": Go("franz-go"),
+    "sarama-1.63.0": Go("sarama"),
     "kafka-go-0.4.51": Go("kafka-go"),
     # Nothing here runs for long enough to be worth a better compiler.
-    "java-4.3.1": Java(["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp",
+    "java-4.4.0": Java(["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp",
                         f"{Java.folder}/classes:{Java.folder}/lib/*:{Java.folder}/serializers/*", "moldau.Suite"]),
-    "kafka-tools-4.3.1": Java(["/usr/bin/python3", *suite_module("kafka_tools")]),
+    "kafka-tools-4.4.0": Java([sys.executable, *suite_module("kafka_tools")]),
 }
 
 

@@ -8,6 +8,7 @@ import os
 import pathlib
 import shlex
 import subprocess
+import sys
 import time
 
 import pytest
@@ -38,7 +39,7 @@ class Podman:
         self.names = folder / "names"
         self.outer = subprocess.Popen(
             ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child",
-             "/usr/bin/python3", str(HERE / "first_process.py"), str(folder)], stdout=subprocess.PIPE, text=True)
+             sys.executable, str(HERE / "first_process.py"), str(folder)], stdout=subprocess.PIPE, text=True)
         if self.outer.stdout.readline() != "up\n":
             raise OSError("namespaces of its own can't be had")
         children = f"/proc/{self.outer.pid}/task/{self.outer.pid}/children"

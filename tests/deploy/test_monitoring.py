@@ -5,6 +5,7 @@ import pathlib
 import re
 import signal
 import subprocess
+import sys
 
 import pytest
 import yaml
@@ -24,7 +25,7 @@ VARIABLES = {"$namespace": "", "$job": "moldau", "$topic": ".*", "$group": ".*",
 
 
 def test_the_generated_files_are_up_to_date(tmp_path):
-    output("/usr/bin/python3", MONITORING / "generate.py", tmp_path)
+    output(sys.executable, MONITORING / "generate.py", tmp_path)
     made = {path.relative_to(tmp_path) for path in tmp_path.rglob("*") if path.is_file()}
     assert pathlib.Path("prometheus-rule.yaml") in made and len(made) == 5
     for path in made:

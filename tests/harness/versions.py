@@ -3,8 +3,8 @@
 import shutil
 import subprocess
 
-# These may come from elsewhere than Debian (tools/packages.txt). Each has the arguments that print its version.
-TOOLS = {"java": "--version", "node": "--version", "go": "version"}
+# These come from elsewhere than Debian (tools/toolchain.sh). Each has the arguments that print its version.
+TOOLS = {"c++": "--version", "python3": "--version", "java": "--version", "node": "--version", "go": "version"}
 
 
 def packages() -> dict[str, str]:

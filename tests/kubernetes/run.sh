@@ -20,7 +20,7 @@ while [[ ${1:-} == --* ]]; do
     shift
 done
 # What tests print is to be seen while they run, as some take minutes.
-(($#)) || set -- /usr/bin/python3 -B -m pytest -v -s -p no:cacheprovider tests/kubernetes
+(($#)) || set -- python3 -B -m pytest -v -s -p no:cacheprovider tests/kubernetes
 
 refuse() {
     printf './dev kubernetes: %s\n' "$*" >&2
@@ -63,4 +63,4 @@ step "starting it"
 # Bash, as the first process, takes in who loses their parents.
 MOLDAU=$moldau PATH=$programs/bin:$PATH setpriv --pdeathsig KILL \
     unshare --net --mount --pid --fork --mount-proc --kill-child \
-    bash -c '/usr/bin/python3 -B "$@"; exit $?' bash -m tests.kubernetes.cluster "$state" "$moldau" "$@"
+    bash -c 'python3 -B "$@"; exit $?' bash -m tests.kubernetes.cluster "$state" "$moldau" "$@"

@@ -3,12 +3,13 @@
 import json
 import pathlib
 import subprocess
+import sys
 from collections.abc import Iterator, Sequence
 
 from tests.harness.paths import ROOT
 from tests.runner.job import Job, Kind
 
-PYTHON = "/usr/bin/python3"
+PYTHON = sys.executable
 PYTEST = (PYTHON, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-rfE")
 FILES = {
     "layering": "tests/*_test.py",

@@ -13,7 +13,7 @@ class Count:
     skipped: list[str] = dataclasses.field(default_factory=list)  # each with its reason
     cached: int = 0  # passed in an earlier run, and not run again
 
-    def add(self, other: "Count") -> None:
+    def add(self, other: Count) -> None:
         self.passed += other.passed
         self.failed += other.failed
         self.skipped += other.skipped

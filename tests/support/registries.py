@@ -11,6 +11,7 @@ import platform
 import re
 import shutil
 import subprocess
+import sys
 import urllib.error
 import urllib.request
 import zipfile
@@ -25,11 +26,11 @@ UNREACHABLE = re.compile(
 BUILD = ROOT / "build"
 
 GO_MODULE = ROOT / "tests/clients/go"
-GO_RELEASE = "1.26.8"
+GO_RELEASE = "1.27.5"
 # By machine: Go's name for it, and the hash that Go's checksum database has for that toolchain.
 GO_TOOLCHAINS = {
-    "x86_64": ("amd64", "h1:ZOmGe1OnfREDMIdb1Qi4G9JSuDPBLGExZMQ4nis1RXM="),
-    "aarch64": ("arm64", "h1:sYL/O6MqS68ML0kjsQ36WoYIpJqkw60TxizWUYUKQMc="),
+    "x86_64": ("amd64", "h1:sPYjVmg/vHAi/rEghTfQ5CSKqd8QbAv6L5gH4KGPkms="),
+    "aarch64": ("arm64", "h1:xqtd9UKflCdYzddKKf91/hK230lMTqlPHPimV/aLMlw="),
 }
 # Test programs mostly wait, so the build is what costs: no optimisation, no debug information, and no garbage
 # collection in the compiler while memory lasts.
@@ -80,7 +81,7 @@ def mark(folder, *inputs):
 
 
 def digest(inputs):
-    return hashlib.sha256(b"".join(path.read_bytes() for path in inputs)).hexdigest()
+    return hashlib.sha256(b"".join(path.read_bytes() for path in [ROOT / ".python-version", *inputs])).hexdigest()
 
 
 def python_environment(folder, requirements):
@@ -89,7 +90,7 @@ def python_environment(folder, requirements):
         if up_to_date(folder, requirements):
             return
         shutil.rmtree(folder, ignore_errors=True)
-        install_step(["/usr/bin/python3", "-m", "venv", str(folder)])
+        install_step([sys.executable, "-m", "venv", str(folder)])
         install_step([str(folder / "bin/pip"), "install", "--quiet", "--no-deps",
                       "--only-binary", ":all:", "-r", str(requirements)])
         mark(folder, requirements)

@@ -46,7 +46,7 @@ def table(event: str, rows: Sequence[tuple[str, str]], clients: Sequence[str],
                                                           for client in clients)] for traffic, role in rows)]
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
     for line in lines:
-        yield "  ".join(map(str.ljust, line, widths)).rstrip()
+        yield "  ".join(map(str.ljust, line, widths, strict=False)).rstrip()
 
 
 def details(comparisons: Mapping[Cell, Comparison]) -> Iterator[str]:

@@ -15,15 +15,16 @@ from tools.declared import rows
 NOT_PRODUCT = ("tests/*", "bench/*", "examples/*", "tools/*", "docs/*", "*.md", "*_test.cc", ".ci/*", ".github/*",
                ".clang-*", "ruff.toml")
 # These build the product, or start and judge a stage.
-SHARED = ("*CMakeLists.txt", "tools/packages.txt", "tools/setup.sh", "tools/qualify/attempt.py", "tests/harness/*",
+SHARED = ("*CMakeLists.txt", "tools/packages.txt", "tools/setup.sh", "tools/toolchain.sh", "tools/environment.py",
+          "tools/requirements.txt", "tools/qualify/attempt.py", "tests/harness/*", "tests/support/registries.py",
           "tests/__init__.py", "tools/__init__.py")
 # Qualification and benchmarks write these.
 RESULTS = ("docs/evidence.*", "docs/pictures/*", "docs/benchmarks.md", "bench/results/*")
 
 # The declared packages bring these, without changing their own versions when these do.
-INDIRECT_PACKAGES = ("libc6", "g++-[0-9]*", "python3.[0-9]*", "libpython3.*-stdlib")
+INDIRECT_PACKAGES = ("libc6", "python3.[0-9]*", "libpython3.*-stdlib")
 # Only ./dev test starts a browser, and the stage that runs it installs its own.
-UNUSED_PACKAGES = ("chromium*", "python3-selenium")
+UNUSED_PACKAGES = ("chromium*",)
 
 
 def matches(name: str, patterns: Iterable[str]) -> bool:
@@ -39,7 +40,7 @@ def is_input(path: str, own: Sequence[str]) -> bool:
 
 
 def tool_versions(groups: Sequence[str]) -> dict[str, str]:
-    """Returns what is installed of the packages in these groups of tools/packages.txt, and Java, Node and Go."""
+    """Returns what is installed of the packages in these groups of tools/packages.txt, and of the toolchain."""
     declared = [*INDIRECT_PACKAGES, *(row[1] for row in rows(ROOT / "tools/packages.txt") if row[0] in groups)]
     return versions.tools() | {name: version for name, version in versions.packages().items()
                                if matches(name, declared) and not matches(name, UNUSED_PACKAGES)}

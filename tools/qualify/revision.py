@@ -22,7 +22,7 @@ class Revision:
     _keys: dict[Stage, str] = dataclasses.field(default_factory=dict)
 
     @classmethod
-    def head_of(cls, root: pathlib.Path) -> "Revision":
+    def head_of(cls, root: pathlib.Path) -> Revision:
         commit = git(root, "rev-parse", "HEAD").strip()
         entries = (entry.partition("\t") for entry in git(root, "ls-tree", "-rz", commit).split("\0") if entry)
         return cls(root, commit, {path: content for content, _, path in entries})

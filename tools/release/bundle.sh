@@ -24,11 +24,10 @@ needed=$("${ldd[@]}" "$dir/bin/moldau" | library_paths |
 mapfile -t libraries <<<"$needed"
 legacy_provider=/usr/lib/$triplet/ossl-modules/legacy.so
 install -m 644 -t "$dir/lib/moldau" "${libraries[@]/#/$sysroot}"
+"$triplet-strip" "$dir/lib/moldau/libstdc++.so.6"
 install -D -m 644 -t "$dir/lib/moldau/ossl-modules" "$sysroot$legacy_provider"
-"$sources/tools/release/older_glibc.sh" "$dir" "$triplet"
 
 owners=$(packages_of "$sysroot" "${libraries[@]}" "$legacy_provider" && compiled_in_packages "$sysroot")
 mapfile -t packages <<<"$owners"
 copy_licences "$sysroot" "$dir" "${packages[@]}"
-sed -i "1a One exception: Moldau's tools/release/older_glibc.sh has changed a symbol version in libstdc++.so.6." \
-    "$dir/share/doc/moldau/bundled.txt"
+"$sources/tools/release/older_glibc.sh" "$dir" "$triplet"

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # older_glibc.sh DIR TRIPLET: lets the bundle in DIR run on glibc 2.34.
-# Debian 12's libstdc++ calls one function of glibc 2.36: arc4random, for std::random_device. A library of the bundle
-# provides it instead.
+# A libstdc++ that was built on Debian 12 calls one function of glibc 2.36: arc4random, for std::random_device. A
+# library of the bundle provides it instead.
 set -euo pipefail
 dir=$1 triplet=$2
 libstdcxx=$dir/lib/moldau/libstdc++.so.6
+[[ $(readelf --version-info "$libstdcxx") == *GLIBC_2.36* ]] || exit 0
 
 "$triplet-gcc" -shared -fPIC -O2 -s -Wall -Werror -x c -o "$dir/lib/moldau/libmoldau_arc4random.so" - <<'C'
 #include <stdint.h>
@@ -35,3 +36,5 @@ if ((old == 0 || new == 0)); then
     exit 1
 fi
 dd if="$libstdcxx" of="$libstdcxx" bs=1 count=12 skip="$old" seek="$new" conv=notrunc status=none
+sed -i "1a One exception: Moldau's tools/release/older_glibc.sh has changed a symbol version in libstdc++.so.6." \
+    "$dir/share/doc/moldau/bundled.txt"

@@ -22,7 +22,7 @@ mkdir -p "$build"
 step "building a program that records its profile"
 compile -fprofile-generate OFF moldau
 step "training it"
-/usr/bin/python3 -B -m tools.release.train "$build"
+python3 -B -m tools.release.train "$build"
 step "building with the profile"
 # Threads update the counters without locks. Code that the training has not run is optimized as usual, not for size.
 compile "-fprofile-use -fprofile-correction -fprofile-partial-training" ON moldau moldau_client

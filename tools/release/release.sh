@@ -64,7 +64,7 @@ make_wheel() {
     cp LICENSE "$stage/python"
     tools/release/bundle.sh "$build" "$stage/python/moldau_broker/bundle"
     printf '[bdist_wheel]\nplat_name = manylinux_2_34_x86_64\n' >"$stage/python/setup.cfg"
-    quietly /usr/bin/python3 -I -m build --wheel --no-isolation --outdir "$stage/out" "$stage/python"
+    quietly python3 -I -m build --wheel --no-isolation --outdir "$stage/out" "$stage/python"
 }
 
 make_deb() {
@@ -83,7 +83,7 @@ make_image() {
 make_chart() {
     local helm
     setup test
-    helm=$(/usr/bin/python3 -B -c 'from tests.deploy.manifests import tool; print(tool("helm"))')
+    helm=$(python3 -B -c 'from tests.deploy.manifests import tool; print(tool("helm"))')
     cp -R --dereference deploy/helm/moldau "$stage/chart"
     cp LICENSE "$stage/chart"
     sed -i "s/^  tag: latest/  tag: $version/" "$stage/chart/values.yaml"
@@ -113,7 +113,7 @@ check_artifacts() {
     setup test fresh
     if [[ ${artifacts[*]} == *arm64* ]]; then setup arm64; fi
     step "trying the artifacts"
-    /usr/bin/python3 -B -m pytest -v -rs -p no:cacheprovider tests/artifacts/test_publishing.py "${files[@]/%/.py}"
+    python3 -B -m pytest -v -rs -p no:cacheprovider tests/artifacts/test_publishing.py "${files[@]/%/.py}"
 }
 
 artifacts=() makes=yes checks=yes level=9 build=build/optimized

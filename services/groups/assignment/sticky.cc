@@ -70,10 +70,10 @@ class StickyAssignor {
 
     /// Some process must lack the task.
     void give_to_least_loaded(const Task& task, Role role) {
-        const auto least = std::ranges::find_if(by_load_, [&](const Load& load) {
+        const auto lightest = std::ranges::find_if(by_load_, [&](const Load& load) {
             return !base::contains(holders_.at(task), std::get<2>(load));
         });
-        give(processes_[std::get<2>(*least)].members.begin()->second, task, role);
+        give(processes_[std::get<2>(*lightest)].members.begin()->second, task, role);
     }
 
     /// Calls `offer(member, task)` for each task that a member had in that role, and that still

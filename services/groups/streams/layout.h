@@ -1,4 +1,4 @@
-// What follows from a topology and the cluster's topics: its tasks and its internal topics.
+// The tasks and internal topics that follow from a topology and the cluster's topics.
 #pragma once
 #include <cstdint>
 #include <map>

@@ -132,7 +132,7 @@ def refuse_errors(answer, entries):
 
 class Api:
     client = f"aiokafka-{aiokafka.__version__}".replace(".", "")
-    absent = {"delete_group": "0.14.0 has no call for it"}
+    absent = {"delete_group": "it has no call for it"}
 
     def __init__(self, bootstrap):
         self.bootstrap = bootstrap

@@ -9,6 +9,7 @@ import signal
 import socket
 import sqlite3
 import subprocess
+import sys
 import threading
 from collections.abc import Callable, Iterator
 
@@ -22,7 +23,7 @@ from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
 
 EXAMPLES = ROOT / "examples/kafka"
 KILL_AT_CALL = pathlib.Path(__file__).with_name("kill_at_call.py")
-PYTHON = "/usr/bin/python3"
+PYTHON = sys.executable
 MINUTE_MS = 60_000
 
 

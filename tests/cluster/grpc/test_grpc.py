@@ -3,6 +3,7 @@
 import os
 import random
 import subprocess
+import sys
 import threading
 import time
 
@@ -80,7 +81,7 @@ def values_of(stub, moldau_pb, topic, partition=0):
         offset = reply.next_offset
 
 
-@pytest.mark.parametrize("command", [["/usr/bin/python3", str(EXAMPLE)], [BUILT_EXAMPLE]],
+@pytest.mark.parametrize("command", [[sys.executable, str(EXAMPLE)], [BUILT_EXAMPLE]],
                          ids=["python", "c++"])
 def test_the_examples_do_what_they_say(running, stubs, command):
     topic = "example-" + ("py" if len(command) > 1 else "cc")

@@ -124,7 +124,7 @@ def test_both_python_programs_outlive_the_leader(three):
     bootstrap = ",".join(three.address(b) for b in (0, 1, 2))
 
     def run(program):
-        return subprocess.run(["/usr/bin/python3", "-c", program, bootstrap], timeout=120,
+        return subprocess.run([sys.executable, "-c", program, bootstrap], timeout=120,
                               env=environment(), capture_output=True, text=True, check=False)
     produced = run(PRODUCER)
     assert produced.returncode == 0, produced.stderr

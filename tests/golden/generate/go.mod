@@ -1,5 +1,5 @@
 module golden
 
-go 1.26.8
+go 1.27.0
 
-require github.com/twmb/franz-go/pkg/kmsg v1.15.0
+require github.com/twmb/franz-go/pkg/kmsg v1.15.3

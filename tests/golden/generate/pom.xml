@@ -12,7 +12,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>2.17.2</version>
+      <version>2.23.1</version>
     </dependency>
   </dependencies>
 </project>

@@ -24,7 +24,7 @@ class Node:
     space: str = ""
     attributes: dict[str, Json] = dataclasses.field(default_factory=dict)
     # The element, the branches, or the fields, each of which has the kind "field" and its type as its only child.
-    children: list["Node"] = dataclasses.field(default_factory=list)
+    children: list[Node] = dataclasses.field(default_factory=list)
 
     def label(self) -> str:
         return f"{self.space}.{self.name}".lstrip(".") if self.name else self.kind

@@ -7,10 +7,10 @@
   <version>1</version>
   <packaging>jar</packaging>
   <properties>
-    <flink.version>1.20.5</flink.version>
-    <connector.version>3.4.0-1.20</connector.version>
+    <flink.version>2.2.1</flink.version>
+    <connector.version>5.0.0-2.2</connector.version>
     <out>${project.basedir}/target</out>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>
@@ -42,12 +42,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.13.0</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>process-resources</phase>
