@@ -1,13 +1,14 @@
-"""Captures the README's pictures in docs/pictures/: a lab report, and the console while a broker is down.
+"""Captures pictures for docs/pictures/: the reports of `lab run` and `lab test`, and the console with a broker down.
 
     python3 -m tools.pictures
 
-Both come from real runs, which take a minute. Needs build/release/moldau, the packages that ./dev test installs, and
+All come from real runs, which take minutes. Needs build/release/moldau, the packages that ./dev test installs, and
 Debian's fonts-inter.
 """
 
 import base64
 import pathlib
+import sys
 import tempfile
 from typing import Any
 
@@ -16,6 +17,7 @@ from tests.harness.local import Cluster
 from tests.harness.paths import ROOT
 from tests.harness.ports import free_port, http_port
 from tests.support.browser import Browser
+from tests.support.lab_program import BROKEN, EXAMPLES, lab_test
 
 PICTURES = ROOT / "docs" / "pictures"
 WIDTH = 1000  # keeps the text legible when GitHub scales the picture down
@@ -48,6 +50,12 @@ def capture_report(folder: pathlib.Path) -> None:
     capture("report", (folder / "report.html").as_uri(), ["Nothing was lost"], ".legend")
 
 
+def capture_program_report(folder: pathlib.Path) -> None:
+    result, _ = lab_test(folder, [sys.executable, EXAMPLES / "billing_faulty.py"])
+    assert result.code == BROKEN, result
+    capture("program-report", (folder / "report/report.html").as_uri(), ["enable.idempotence"], ".legend")
+
+
 def capture_console(folder: pathlib.Path) -> None:
     cluster = Cluster(folder, brokers=3, port=free_port(3, start=9092))  # the usual port, if it is free
     try:
@@ -66,6 +74,7 @@ def main() -> None:
     PICTURES.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory() as folder:
         capture_report(pathlib.Path(folder, "report"))
+        capture_program_report(pathlib.Path(folder))
         capture_console(pathlib.Path(folder, "cluster"))
 
 

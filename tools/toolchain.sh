@@ -26,17 +26,23 @@ install_conda_tool() {
 
 # This GCC compiles for the headers and libraries of the system. It gets no dependencies, which would hide those.
 install_gcc() {
-    local platform=linux-64 triplet command
+    local platform=linux-64 triplet target command
     [[ $(uname -m) == x86_64 ]] || platform=linux-$(uname -m)
-    triplet=$(uname -m)-linux-gnu
+    triplet=$(uname -m)-linux-gnu target=$(uname -m)-conda-linux-gnu
     from_conda gcc --no-deps {gcc_impl,gxx_impl,libgcc-devel,libstdcxx-devel}"_$platform=$1" {libgcc,libstdcxx}"=$1"
     from_conda binutils "binutils_impl_$platform"
-    ln -s "$toolchain"/binutils/bin/*-conda-linux-gnu-* "$toolchain/gcc/bin"
+    ln -s "$toolchain/binutils/$target" "$toolchain/gcc"
     for command in cc c++ gcc g++; do
         printf '#!/bin/sh\nexec "%s" --sysroot=/ -idirafter /usr/include/%s -B/usr/lib/%s "$@"\n' \
-            "$toolchain/gcc/bin/$(uname -m)-conda-linux-gnu-$command" "$triplet" "$triplet" >"$toolchain/bin/$command"
+            "$toolchain/gcc/bin/$target-$command" "$triplet" "$triplet" >"$toolchain/bin/$command"
         chmod +x "$toolchain/bin/$command"
     done
+}
+
+# CMake searches its own prefix for libraries, and must not find those that it has come with.
+install_cmake() {
+    install_conda_tool cmake "$1" cmake cpack ctest
+    rm -rf "$toolchain"/cmake/{include,lib/{cmake,pkgconfig,*.a,*.so}}
 }
 
 install_maven() {
@@ -76,7 +82,7 @@ setup_toolchain() {
     [[ :$PATH: == *":$toolchain/bin:"* ]] || export PATH=$toolchain/bin:$PATH
     if [[ " $* " == *" build "* ]]; then
         require c++ 16 install_gcc 16
-        require cmake 4.4 install_conda_tool cmake 4.4 cmake cpack ctest
+        require cmake 4.4 install_cmake 4.4
     fi
     if [[ " $* " == *" test "* ]]; then
         require java 25 install_conda_tool openjdk 25 java javac keytool
