@@ -96,15 +96,15 @@ def test_a_change_of_its_own_folder_repeats_only_that_stage(root):
 
 
 @pytest.mark.parametrize(("packages", "java", "status"), [
-    ({"g++": "12.2", "kcat": "1.7"}, "17", Status.PASSED),
-    ({"g++": "12.2", "kcat": "1.7", "vim": "9", "chromium-driver": "2", "jq": "1"}, "17", Status.PASSED),
-    ({"g++": "12.2"}, "17", Status.PASSED),
-    ({"g++": "12.3", "kcat": "1.7"}, "17", Status.STALE),
-    ({"g++": "12.2", "kcat": "1.8"}, "17", Status.STALE),
-    ({"g++": "12.2", "kcat": "1.7"}, "21", Status.STALE),
-], ids=["same", "unused", "not-installed", "compiler", "client", "java"])
+    ({"libc6": "12.2", "kcat": "1.7"}, "17", Status.PASSED),
+    ({"libc6": "12.2", "kcat": "1.7", "vim": "9", "chromium-driver": "2", "jq": "1"}, "17", Status.PASSED),
+    ({"libc6": "12.2"}, "17", Status.PASSED),
+    ({"libc6": "12.3", "kcat": "1.7"}, "17", Status.STALE),
+    ({"libc6": "12.2", "kcat": "1.8"}, "17", Status.STALE),
+    ({"libc6": "12.2", "kcat": "1.7"}, "21", Status.STALE),
+], ids=["same", "unused", "not-installed", "library", "client", "java"])
 def test_another_version_of_a_tool_makes_a_result_stale(root, monkeypatch, packages, java, status):
-    monkeypatch.setattr(versions, "packages", lambda: {"g++": "12.2", "kcat": "1.7", "vim": "8",
+    monkeypatch.setattr(versions, "packages", lambda: {"libc6": "12.2", "kcat": "1.7", "vim": "8",
                                                        "chromium-driver": "1"})
     monkeypatch.setattr(versions, "tools", lambda: {"java": "17"})
     assert main([], root, [GOOD]) == 0

@@ -80,7 +80,9 @@ def has_links_schemas_and_new_groups(cluster, sample):
     sample_link.check(cluster, sample["link"])
     assert not list(missing(sample["schemas"]["listed"], sample_schemas.listed(cluster)))
     sample_schemas.check_ids(cluster, sample["schemas"])
-    assert not list(missing(sample["groups"], sample_groups.listed(cluster)))
+    groups = sample_groups.listed(cluster)
+    assert not list(missing(sample["groups"]["groups"], groups["groups"]))
+    assert not [option for option in sample["groups"]["config"] if option not in groups["config"]]
     sample_groups.check_redelivery(cluster)
 
 

@@ -21,7 +21,7 @@ FILES = {
     "released": "tests/released/test_*.py",
 }
 # These start first, so that no worker is left alone with one at the end.
-LONGEST = ("clients", "test_lab", "test_console", "test_programs",
+LONGEST = ("clients", "test_lab", "test_lab_program", "test_failover_examples", "test_console", "test_programs",
            "test_chaos", "test_containers", "test_samples", "test_three_brokers",
            "test_bad_disk", "test_replication", "test_lost_leaders", "test_descriptors", "test_twin",
            "test_conformance",

@@ -4,6 +4,8 @@ moldau_library(http_routes COLD router.cc target.cc)
 moldau_library(http
     COLD server.cc
     DEPS http_routes base identity io tls Boost::headers)
+# Boost 1.81 uses std::aligned_storage, which C++23 deprecates, and clang reports that where it is instantiated.
+target_compile_options(moldau_http PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 
 moldau_library(http_client
     COLD client.cc transfer.cc

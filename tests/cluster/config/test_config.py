@@ -205,7 +205,7 @@ def test_an_installation_has_a_service_that_systemd_takes(tmp_path):
     assert "share/doc/moldau/copyright" in licenses
     assert installed - client - licenses == {
         "bin/moldau", "lib/moldau/libmoldau_clock_shim.so", "lib/moldau/libmoldau_disk_shim.so",
-        "lib/moldau/libmoldau_dns_shim.so",
+        "lib/moldau/libmoldau_dns_shim.so", "lib/moldau/libstdc++.so.6",
         "lib/systemd/system/moldau@.service", "lib/sysusers.d/moldau.conf", "lib/pkgconfig/moldau.pc",
         "share/doc/moldau/examples/node.properties", "share/bash-completion/completions/moldau",
         "share/zsh/vendor-completions/_moldau", "share/fish/vendor_completions.d/moldau.fish"}

@@ -155,7 +155,7 @@ def prepare(folder):
     (programs / "grpc_example").symlink_to(ROOT / "build/release/grpc_example")
     (folder / ".curlrc").write_text("fail\nsilent\nshow-error\nnoproxy = *\n", encoding="ascii")
     return {**environment(), "HOME": str(folder), "XDG_CONFIG_HOME": str(folder / ".config"),
-            "PATH": f"{programs}:/usr/bin:{os.environ['PATH']}", "PYTHONPATH": str(ROOT / "python"),
+            "PATH": f"{programs}:{os.environ['PATH']}", "PYTHONPATH": str(ROOT / "python"),
             "PYTHONUNBUFFERED": "1", "PYTHONDONTWRITEBYTECODE": "1"}
 
 

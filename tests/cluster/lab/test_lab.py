@@ -144,14 +144,14 @@ def test_nothing_is_lost_with_moldaus_own_client(lab):
 def test_nothing_is_lost_with_the_python_client(lab):
     result, report = lab("secure\nload 2s\nkill the leader\nload 1s\nheal\nwait until in sync\nwait until flowing\n"
                          "expect acknowledged > 0\n", "--client", "python", "--rate", 200,
-                         PATH="/usr/bin:/bin", PYTHONPATH=str(ROOT / "python"))
+                         PYTHONPATH=str(ROOT / "python"))
     assert result.code == OK, result
     assert "--client python" in report["command"]
 
 
 def test_the_python_client_needs_its_package(lab):
     result, report = lab("brokers 1\nreplicas 1\nmin isr 1\nload 1s\n", "--client", "python",
-                         PATH="/usr/bin:/bin", PYTHONPATH="")
+                         PYTHONPATH="")
     assert result.code != OK and report is None
     assert "No module named" in result.err and "Install Moldau's Python client" in result.err
 

@@ -145,10 +145,8 @@ def test_two_members_of_a_group_share_a_topic(behind_one):
 def test_each_broker_is_asked_for_what_is_its_own(behind_one):
     admin = KafkaAdminClient(bootstrap_servers=behind_one.endpoint)
     for broker in ALL:
-        answer, = admin.describe_configs([ConfigResource(ConfigResourceType.BROKER, str(broker))])
-        (error, _, _, name, configs), = answer.resources
-        assert (error, name) == (0, str(broker))
-        assert dict(c[:2] for c in configs)["node.id"] == str(broker)
+        answer = admin.describe_configs([ConfigResource(ConfigResourceType.BROKER, str(broker))], config_filter="all")
+        assert answer["broker"][str(broker)]["node.id"]["value"] == str(broker)
     admin.close()
     # Several brokers coordinate these.
     groups = [f"group-{i}" for i in range(8)]

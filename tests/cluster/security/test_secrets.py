@@ -27,7 +27,7 @@ SETTINGS = [f"{key}={value}" for key, value in SECRETS.items()]
 
 def describe_configs(cluster, **login):
     admin = KafkaAdminClient(bootstrap_servers=cluster.address(), **login)
-    response, = admin.describe_configs([ConfigResource(ConfigResourceType.BROKER, "0")])
+    response = admin.describe_configs([ConfigResource(ConfigResourceType.BROKER, "0")], config_filter="all")
     admin.close()
     return str(response)
 

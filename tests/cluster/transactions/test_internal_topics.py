@@ -5,6 +5,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 from tests.harness.waiting import wait_until
 from tests.support.cluster_state import ALL
 from tests.support.moved_coordinator import at_coordinator
+from tests.support.wire import Body
 
 INTERNAL = ("__consumer_offsets", "__transaction_state")
 TIMEOUT_SECONDS = 60
@@ -30,6 +31,12 @@ def transact(cluster, broker, transactional_id):
     producer.commit_transaction(TIMEOUT_SECONDS)
 
 
+def has_coordinator(connection, key_type):
+    response = connection.call(Body("FindCoordinator", 1).string("any").i8(key_type))
+    response.i32()  # the throttle time
+    return response.i16() == 0
+
+
 def rows(cluster, topic, to=0):
     return cluster("topic", "describe", topic, "-o", "json", to=to).json[0]["partitions"]
 
@@ -43,6 +50,9 @@ def test_brokers_with_other_numbers_of_internal_partitions(three):
             file.write(f"offsets.topic.num.partitions={count}\ntransaction.state.log.num.partitions={count}\n")
     three.start()
     three("topic", "create", "orders")
+    # A client library may ask any broker for the coordinator, and that one would create the topic.
+    with three.connect(1) as connection:
+        wait_until(lambda: has_coordinator(connection, 0) and has_coordinator(connection, 1), "both topics exist")
     groups = [f"group-{i}" for i in range(6)]
     for i, group in enumerate(groups):
         assert committed(three, 1, group, i) == i
