@@ -15,8 +15,8 @@ reason = "It reads a broker's log object."
 message = "only a JVM"
 tests = ["LogTest.testRoll[2]"]
 """
-KNOWN = verdict.parse(f'total = 3\n{ENTRY}\n[[not_run]]\nmissing = "Streams groups"\nclasses = ["StreamsTest"]')
-CLASSES = {name: f"kafka.{name}" for name in ("LogTest", "LogTest$Nested", "JoinTest", "StreamsTest")}
+KNOWN = verdict.parse(f'total = 3\n{ENTRY}')
+CLASSES = {name: f"kafka.{name}" for name in ("LogTest", "LogTest$Nested", "JoinTest")}
 AS_LISTED = {"LogTest.testRoll[1]": "", "LogTest.testRoll[2]": "Error: only a JVM has logs", "JoinTest.testJoin": ""}
 PAGE = (ROOT / "docs/compatibility.md").read_text(encoding="utf-8")
 
@@ -41,11 +41,6 @@ def test_a_listed_test_that_no_longer_exists_fails_the_run(names: list[str]) -> 
     results = {"LogTest.testRoll[1]": "", "LogTest.testRenamed": "", "JoinTest.testJoin": ""}
     [found] = run.problems(results, names, CLASSES, KNOWN)
     assert "LogTest.testRoll[2] is listed, but did not run" in found
-
-
-def test_a_listed_class_that_no_longer_exists_fails_the_run() -> None:
-    [found] = run.problems(AS_LISTED, [], {"LogTest": "kafka.LogTest"}, KNOWN)
-    assert "StreamsTest is listed, but Kafka has no such class" in found
 
 
 def test_a_selection_is_judged_by_its_own_tests() -> None:
@@ -78,7 +73,6 @@ def test_the_listed_differences_and_missing_features_are_documented() -> None:
     for cause in known.failures.values():
         assert cause.kind != "difference" or f"\n| `{cause.subject}` |" in PAGE.split("## Differences on purpose")[1]
         assert cause.kind != "missing" or f"**{cause.subject}**" in missing
-    assert all(f"**{feature}**" in missing for feature in known.not_run.values())
 
 
 def test_the_page_has_the_counts_of_the_list() -> None:
@@ -87,4 +81,3 @@ def test_the_page_has_the_counts_of_the_list() -> None:
     kinds = collections.Counter(cause.kind for cause in known.failures.values())
     assert [int(count) for count in re.findall(r"^\| [^|]+ \| (\d+) \|", section, re.MULTILINE)] == [
         known.total - len(known.failures), *(kinds[kind] for kind in verdict.KINDS), known.total]
-    assert f"{len(known.not_run)} classes" in section

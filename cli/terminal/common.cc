@@ -3,6 +3,7 @@
 #include <string>
 
 #include "absl/strings/cord.h"
+#include "absl/strings/str_cat.h"
 
 namespace cli {
 
@@ -13,7 +14,8 @@ constexpr const char* exit_key = "moldau/exit";
 }  // namespace
 
 base::Status with_exit_code(Exit code, base::Status failure) {
-    failure.SetPayload(exit_key, absl::Cord(std::to_string(static_cast<int>(code))));
+    // Not from a temporary string: clang names that constructor differently from the library.
+    failure.SetPayload(exit_key, absl::Cord(absl::AlphaNum(static_cast<int>(code)).Piece()));
     return failure;
 }
 

@@ -253,7 +253,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .what = "DescribeConfigs and CreateTopics show normalized values, and the value in effect "
              "where Kafka has null, as for `log.retention.ms`. Some synonyms, types and limits are "
              "[Moldau's own](options.md): it accepts a `segment.bytes` below 1 MiB, and "
-             "`min.insync.replicas` for one broker",
+             "`min.insync.replicas` for one broker. It lists a group's internal configs",
      .why = "Values that a release has accepted stay valid",
      .test = "common/metadata/config_test.cc::ADefaultIsDescribedOnlyUnderTheBrokerOptionsOwnName"},
     {.name = "metadata-version",

@@ -1,6 +1,7 @@
 #include "common/kafka_client/call.h"
 
 #include "absl/strings/cord.h"
+#include "absl/strings/str_cat.h"
 
 namespace kafka_client {
 
@@ -16,7 +17,8 @@ base::Status response_error(kafka::ErrorCode code, const std::optional<std::stri
     const std::string detail = message.value_or("");
     base::Status out = absl::UnknownError(std::string(kafka::name(code)) +
                                           (detail.empty() ? "" : " (" + detail + ")"));
-    out.SetPayload(code_payload, absl::Cord(std::to_string(static_cast<int>(code))));
+    // Not from a temporary string: clang names that constructor differently from the library.
+    out.SetPayload(code_payload, absl::Cord(absl::AlphaNum(static_cast<int>(code)).Piece()));
     out.SetPayload(message_payload, absl::Cord(detail));
     return out;
 }

@@ -46,7 +46,7 @@ def problems(results: suite.Results, names: Sequence[str], classes: Mapping[str,
     """Everything that fails a run of these names. Without names, all tests were to run."""
     if not names:
         return [*verdict.surprises(results, known, lambda _: True),
-                *verdict.changes_of_the_suite(len(results), classes, known)]
+                *verdict.changes_of_the_suite(len(results), known)]
     selected = select(names, classes)
     return [*verdict.surprises(results, known, lambda test: is_selected(test, selected)),
             *(f"{name} selects no test" for name in names
@@ -77,8 +77,7 @@ def main() -> int:
         suite.install()
     except Skip as reason:
         sys.exit(f"Kafka's tests are not installed: {reason}")
-    every_class = suite.classes()
-    classes = {short: full for short, full in every_class.items() if short not in known.not_run}
+    classes = suite.classes()
     try:
         selected = select(options.names, classes)
     except ValueError as error:
@@ -96,7 +95,7 @@ def main() -> int:
     jobs = 1 if reason else min(options.jobs, len(selected))
     results = suite.run(selected, str(pathlib.Path(options.program).resolve()), LOGS, jobs, step)
 
-    found = problems(results, options.names, every_class, known)
+    found = problems(results, options.names, classes, known)
     for problem in found:
         print(problem[:MAX_LINE])
     print(f"The stack traces and logs of failed tests are in {LOGS}")

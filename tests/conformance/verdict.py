@@ -4,7 +4,7 @@ import dataclasses
 import pathlib
 import re
 import tomllib
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 
 LIST = pathlib.Path(__file__).with_name("failures.toml")
 KINDS = ("difference", "missing", "internals")
@@ -22,7 +22,6 @@ class Cause:
 class Known:
     total: int  # of the tests that run
     failures: Mapping[str, Cause]
-    not_run: Mapping[str, str]  # classes, each with the missing feature that it is about
 
 
 def parse(text: str) -> Known:
@@ -37,8 +36,7 @@ def parse(text: str) -> Known:
             if test in failures:
                 raise ValueError(f"{test} is listed twice")
             failures[test] = Cause(kinds[0], entry[kinds[0]], entry["reason"], entry["message"])
-    not_run = {name: entry["missing"] for entry in document.get("not_run", []) for name in entry["classes"]}
-    return Known(document["total"], failures, not_run)
+    return Known(document["total"], failures)
 
 
 def load() -> Known:
@@ -60,9 +58,7 @@ def surprises(results: Mapping[str, str], known: Known, is_selected: Callable[[s
             yield f"{test} is listed, but did not run: remove it from {LIST.name} if Kafka has no such test"
 
 
-def changes_of_the_suite(total: int, classes: Collection[str], known: Known) -> Iterator[str]:
+def changes_of_the_suite(total: int, known: Known) -> Iterator[str]:
     """For a run of everything: tests must not disappear unnoticed."""
     if total != known.total:
         yield f"{total} tests ran, but {LIST.name} expects {known.total}"
-    for name in sorted(known.not_run.keys() - set(classes)):
-        yield f"{name} is listed, but Kafka has no such class: remove it from {LIST.name}"
