@@ -136,18 +136,18 @@ inline void close_malformed(const kafka::Request& in, const base::Status& error,
 /// Clients ignore that of Metadata, and would take the response for an empty cluster.
 template <class Response>
 void reject(const kafka::Request& in, const base::Status& error,
-            std::shared_ptr<Responder> responder) {
+            const std::shared_ptr<Responder>& responder) {
+    if (!absl::IsResourceExhausted(error)) return close_malformed(in, error, *responder);
     if constexpr (Response::api.key != kafka::ApiKey::metadata &&
                   requires(Response response) { response.error_code; }) {
         const kafka::Version version = in.header.api_version;
         Response response;
         const base::Bytes without_error = kafka::encode(response, version).bytes;
         response.error_code = kafka::ErrorCode::invalid_request;
-        if (absl::IsResourceExhausted(error) &&
-            kafka::encode(response, version).bytes != without_error) {
+        if (kafka::encode(response, version).bytes != without_error) {
             if constexpr (requires { response.error_message; })
                 response.error_message = base::message(error);
-            Reply<Response> reply(std::move(responder), in.header.correlation_id, version);
+            Reply<Response> reply(responder, in.header.correlation_id, version);
             return reply(response);
         }
     }
@@ -212,7 +212,7 @@ base::Result<Request> read_within_limits(const kafka::Request& in, const Request
 template <class Request, class Response, void (*Handler)(CallPtr, Request, Reply<Response>)>
 void serve_decoded(const kafka::Request& in, base::Result<Request>&& request, CallPtr call,
                    std::shared_ptr<Responder> responder) {
-    if (!request.ok()) return reject<Response>(in, request.status(), std::move(responder));
+    if (!request.ok()) return reject<Response>(in, request.status(), responder);
     const int32_t correlation = in.header.correlation_id;
     if constexpr (MayNameTopics<Request>)
         if (names_unknown_topic(*call, *request)) {

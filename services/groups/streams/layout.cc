@@ -23,8 +23,7 @@ constexpr int64_t max_tasks = 100'000;
 std::string summary_of(const std::set<std::string_view>& names) {
     constexpr ptrdiff_t max_named = 3;
     const ptrdiff_t named = std::min(std::ssize(names), max_named);
-    const auto text =
-        fmt::to_string(fmt::join(names.begin(), std::next(names.begin(), named), ", "));
+    auto text = fmt::to_string(fmt::join(names.begin(), std::next(names.begin(), named), ", "));
     if (named == std::ssize(names)) return text;
     return fmt::format("{} and {} additional topics", text, std::ssize(names) - named);
 }
