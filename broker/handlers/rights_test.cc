@@ -216,6 +216,13 @@ std::vector<Row> rows() {
         row(leave_group, 5, of_group, {group(Op::read)}),
         row(consumer_group_heartbeat, 1, subscribed, {group(Op::read), topic(Op::describe)}),
         row(share_group_heartbeat, 1, subscribed, {group(Op::read), topic(Op::describe)}),
+        row(streams_group_heartbeat, 1,
+            [](auto& r, auto& name) {
+                r.group_id = "g";
+                r.topology.emplace().subtopologies.emplace_back().source_topics = {name};
+            },
+            {group(Op::read), topic(Op::describe)}),
+        row(streams_group_describe, 1, of_group_ids, {group(Op::describe)}),
         row(consumer_group_describe, 1, of_group_ids, {group(Op::describe)}),
         row(share_group_describe, 1, of_group_ids, {group(Op::describe)}),
         row(share_fetch, 2, of_share_session, {group(Op::read)}),
@@ -335,7 +342,8 @@ class HandlerRights : public testing::Test {
 
     HandlerRights() {
         broker.services().backups = &backups;
-        broker.commit({metadata::feature_record(std::string(metadata::kShareVersion), 1)});
+        broker.commit({metadata::feature_record(metadata::kShareVersion, 1),
+                       metadata::feature_record(metadata::kStreamsVersion, 1)});
     }
 
     void allow(const std::vector<RequiredAcl>& needs, const std::string& topic) {
