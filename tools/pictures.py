@@ -8,7 +8,6 @@ Debian's fonts-inter.
 
 import base64
 import pathlib
-import sys
 import tempfile
 from typing import Any
 
@@ -17,7 +16,7 @@ from tests.harness.local import Cluster
 from tests.harness.paths import ROOT
 from tests.harness.ports import free_port, http_port
 from tests.support.browser import Browser
-from tests.support.lab_program import BROKEN, EXAMPLES, lab_test
+from tests.support.lab_program import BROKEN, lab_test
 
 PICTURES = ROOT / "docs" / "pictures"
 WIDTH = 1000  # keeps the text legible when GitHub scales the picture down
@@ -51,9 +50,10 @@ def capture_report(folder: pathlib.Path) -> None:
 
 
 def capture_program_report(folder: pathlib.Path) -> None:
-    result, _ = lab_test(folder, [sys.executable, EXAMPLES / "billing_faulty.py"])
+    result, _ = lab_test(folder, ["python3", "examples/failover/billing_faulty.py"])
     assert result.code == BROKEN, result
-    capture("program-report", (folder / "report/report.html").as_uri(), ["enable.idempotence"], ".legend")
+    capture("program-report", (folder / "report/report.html").as_uri(), ["enable.idempotence"],
+            "article.panel:nth-of-type(2)")
 
 
 def capture_console(folder: pathlib.Path) -> None:

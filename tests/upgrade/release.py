@@ -1,9 +1,12 @@
 """The program of an older version, built from its commit."""
 
+import os
 import pathlib
 import subprocess
 
 from tests.harness.paths import ROOT
+
+DEBIAN_PATH = "/usr/sbin:/usr/bin"
 
 
 class Unavailable(Exception):
@@ -29,6 +32,8 @@ def built_from(version: str) -> pathlib.Path:
     if not (tree / "dev").exists():
         git("worktree", "prune")
         git("worktree", "add", "--force", "--detach", str(tree), commit)
-    if subprocess.run([tree / "dev", "build", "release", "moldau"], check=False).returncode != 0:
+    # Up to 0.4.0, releases were written for Debian's compiler. Later ones find or install their own.
+    environment = {**os.environ, "PATH": os.environ["PATH"] if (tree / "tools/toolchain.sh").exists() else DEBIAN_PATH}
+    if subprocess.run([tree / "dev", "build", "release", "moldau"], env=environment, check=False).returncode != 0:
         raise Unavailable(f"{version} does not build in {tree}")
     return tree / "build/release/moldau"
