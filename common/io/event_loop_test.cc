@@ -4,10 +4,10 @@
 #include <sys/eventfd.h>
 
 #include <array>
-#include <latch>
 #include <optional>
 #include <string>
 
+#include "common/base/latch.h"
 #include "common/io/run_on.h"
 
 namespace io {
@@ -29,7 +29,7 @@ class EventLoopTest : public testing::Test {
 
 TEST_F(EventLoopTest, PostsRunAfterAllDescriptorsThatWereReady) {
     std::string order;
-    std::latch done(2);
+    base::Latch done(2);
     shard.post([&] {
         for (size_t i = 0; i < watches.size(); ++i) {
             ASSERT_TRUE(watches[i].emplace(shard.loop()).start(readable[i].get()).ok());
@@ -49,7 +49,7 @@ TEST_F(EventLoopTest, PostsRunAfterAllDescriptorsThatWereReady) {
 
 TEST_F(EventLoopTest, ACallbackMayDestroyWatchesThatAreReadyToo) {
     int calls = 0;
-    std::latch called(1);
+    base::Latch called(1);
     shard.post([&] {
         for (size_t i = 0; i < watches.size(); ++i) {
             ASSERT_TRUE(watches[i].emplace(shard.loop()).start(readable[i].get()).ok());
@@ -68,7 +68,7 @@ TEST_F(EventLoopTest, ACallbackMayDestroyWatchesThatAreReadyToo) {
 
 TEST_F(EventLoopTest, ATaskThatPostsItselfStarvesNeitherDescriptorsNorTimers) {
     int awaited = 2;
-    std::latch done(1);
+    base::Latch done(1);
     std::unique_ptr<Timer> timer;
     base::Function<void()> step = [&] {
         if (awaited == 0) done.count_down();
@@ -85,7 +85,7 @@ TEST_F(EventLoopTest, ATaskThatPostsItselfStarvesNeitherDescriptorsNorTimers) {
 }
 
 TEST_F(EventLoopTest, ATimerMayPrecedeTheOneThatTheLoopWaitsFor) {
-    std::latch rang(1);
+    base::Latch rang(1);
     const auto never = run_on(shard, [&] {
         return shard.after(std::chrono::milliseconds::max(), [] { ADD_FAILURE(); });
     });

@@ -3,13 +3,13 @@
 #include <pthread.h>
 
 #include <csignal>
-#include <latch>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
 
 #include "common/base/check.h"
+#include "common/base/latch.h"
 #include "common/io/event_loop.h"
 #include "common/io/priority.h"
 #include "common/io/thread_pool.h"
@@ -90,7 +90,7 @@ class ThreadShards : public Shards {
         CHECK(current_shard == nullptr) << "stop() called on a shard";
         if (std::exchange(stopped_, true)) return;
         // What is posted already may need the pool, and what the pool does may end with a post.
-        std::latch reached(static_cast<ptrdiff_t>(shards_.size()));
+        base::Latch reached(static_cast<ptrdiff_t>(shards_.size()));
         for (auto& shard : shards_) shard->post([&reached] { reached.count_down(); });
         reached.wait();
         join_background();

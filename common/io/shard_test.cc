@@ -4,10 +4,10 @@
 #include <sys/resource.h>
 
 #include <atomic>
-#include <latch>
 #include <memory>
 #include <thread>
 
+#include "common/base/latch.h"
 #include "common/io/run_on.h"
 
 namespace io {
@@ -30,7 +30,7 @@ TEST(Shard, KnowsItsThread) {
         shards->at(1).post([&] { ran = true; });
         EXPECT_FALSE(ran) << "a post runs later";
     });
-    std::latch done(1);
+    base::Latch done(1);
     shards->at(0).run([&] { done.count_down(); });
     done.wait();
 }
@@ -55,11 +55,11 @@ TEST(Shard, PassesBallsRoundManyTimes) {
     constexpr int kBalls = 50, kHops = 2'000;
     auto shards = Shards::start(4, 2);
     std::vector<uint64_t> hops(4);  // each touched on its shard only
-    std::latch done(kBalls);
+    base::Latch done(kBalls);
     struct Ball {
         Shards& shards;
         std::vector<uint64_t>& hops;
-        std::latch& done;
+        base::Latch& done;
         int left = kHops;
 
         void hop(size_t at) {
@@ -84,7 +84,7 @@ TEST(Timer, RingsOnceInOrderOnItsShard) {
     Shard& shard = shards->at(0);
     std::vector<int> rung;
     std::vector<std::unique_ptr<Timer>> timers;
-    std::latch done(3);
+    base::Latch done(3);
     run_on(shard, [&] {
         // Each reads the clock anew, so they are further apart than a thread is held up.
         for (int ms : {2400, 1, 1200}) {
@@ -104,7 +104,7 @@ TEST(Timer, DoesNotRingOnceDestroyedEvenIfItIsDue) {
     auto shards = Shards::start(1, 1);
     Shard& shard = shards->at(0);
     int rung = 0;
-    std::latch one_rang(1);
+    base::Latch one_rang(1);
     std::unique_ptr<Timer> first, second;
     run_on(shard, [&] {
         // Both expire in one turn of the loop, and each destroys the other.
@@ -134,7 +134,7 @@ TEST(Timer, MayDestroyItselfAndSetTheNext) {
     auto shards = Shards::start(1, 1);
     Shard& shard = shards->at(0);
     std::unique_ptr<Timer> timer;
-    std::latch done(5);
+    base::Latch done(5);
     base::Function<void()> again = [&] {
         done.count_down();
         if (!done.try_wait()) timer = shard.after(1ms, [&] { again(); });
@@ -146,7 +146,7 @@ TEST(Timer, MayDestroyItselfAndSetTheNext) {
 
 TEST(Shards, BlockOnThePoolNotOnAShard) {
     auto shards = Shards::start(1, 2);
-    std::latch both(2);
+    base::Latch both(2);
     std::atomic<int> answers = 0;
     for (int i = 0; i < 2; ++i) {
         shards->block([&] {

@@ -1,7 +1,7 @@
 // What set_cut does is what a cable that is cut does: nothing tells it from a network that is gone.
-#include <latch>
 #include <thread>
 
+#include "common/base/latch.h"
 #include "controller/quorum/outbound.h"
 #include "controller/quorum/peers_fixture.h"
 
@@ -126,7 +126,7 @@ TEST(PeersCut, ReportsTheLostStreamIfWokenRightAfterHealing) {
                               .self = a.self(),
                               .address = a.address(),
                               .handshake_timeout = 10min};
-    std::latch reconnected(1);
+    base::Latch reconnected(1);
     std::unique_ptr<Outbound> outbound;
     std::vector<Trouble> troubles;
     bool healed = false;
