@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <map>
 #include <set>
 
@@ -47,6 +48,14 @@ kafka::ConsumerGroupHeartbeatResponse translated(
                 tasks.push_back({streams::packed_id(entry.subtopology_id, role), partition});
     out.assignment = {by_topic<kafka::TopicIdPartitions>(sorted_set(std::move(tasks)))};
     return out;
+}
+
+std::string listed(const PartitionSet& tasks) {
+    std::string text;
+    for (const auto& task : tasks)
+        text += std::format(" {}_{}{}", streams::subtopology_of(task), task.index,
+                            streams::role_of(task) == Role::active ? "" : " (standby)");
+    return text;
 }
 
 }  // namespace
@@ -192,7 +201,16 @@ void StreamsSimulation::check_tasks(const std::vector<const Consumer*>& running)
             if (standbys > 0)
                 expected[{streams::packed_id("1", Role::standby), partition}] = standbys;
         }
-    if (owners != expected) broken("a task has too many or too few owners in the end");
+    if (owners == expected) return;
+    for (const auto* member : running)
+        world_.trace("member %s of process %s owns%s, and is assigned%s",
+                     member->member_id().c_str(), process_of(member->member_id()).c_str(),
+                     listed(member->owned()).c_str(),
+                     listed(assigned_members(*groups_, group_id)
+                                ->at(member->member_id())
+                                .current.assigned.partitions)
+                         .c_str());
+    broken("a task has too many or too few owners in the end");
 }
 
 std::optional<std::string> StreamsSimulation::run() {

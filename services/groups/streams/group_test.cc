@@ -109,6 +109,22 @@ TEST_F(StreamsGroupTest, TasksWhoseResponseWasLostAreSentAgain) {
     EXPECT_EQ(step(b).active_tasks, lost.active_tasks);
 }
 
+TEST_F(StreamsGroupTest, MissedTasksAreSentAgainInALaterEpoch) {
+    settle({&a});
+    step(b);
+    step(a);
+    step(a);
+    const auto lost = response_of(request_of(b));
+    auto join = request_of({.id = a.id});
+    join.user_endpoint->port = 81;
+    response_of(join);
+    const auto next = response_of({.group_id = "g", .member_id = b.id, .member_epoch = b.epoch});
+    ASSERT_GT(next.member_epoch, b.epoch);
+    ASSERT_EQ(next.active_tasks, std::nullopt);
+    b.epoch = next.member_epoch;
+    EXPECT_EQ(step(b).active_tasks, lost.active_tasks);
+}
+
 TEST_F(StreamsGroupTest, EndpointsAreSentWhenTheyChangeButNotAfterAFailover) {
     settle({&a, &b});
     fail_over();

@@ -91,12 +91,6 @@ HeartbeatResult Group::heartbeat(const Request& request, const Caller& caller, T
             return HeartbeatResult::rejected(ErrorCode::invalid_request, std::move(why));
         prepare_join(std::move(brought), turn);
     }
-    // If the tasks last changed without a new epoch, only a member's report shows that it missed
-    // that.
-    const auto before = members().find(request.member_id);
-    const bool may_have_missed =
-        before != members().end() &&
-        before->second.current.previous_epoch == before->second.current.epoch;
     note_progress(request);
     Base::Heartbeat plain{.group_id = request.group_id,
                           .member_id = request.member_id,
@@ -117,7 +111,8 @@ HeartbeatResult Group::heartbeat(const Request& request, const Caller& caller, T
                                         .heartbeat_interval_ms = outcome.heartbeat_interval_ms}};
     if (request.member_epoch < 0) return result;
     const PartitionSet& tasks = members().at(request.member_id).current.assigned.partitions;
-    if (outcome.assignment || (may_have_missed && owned && *owned != tasks)) {
+    // Tasks can change without a new epoch, so only a member's report shows that it missed them.
+    if (outcome.assignment || (owned && *owned != tasks)) {
         result.response.active_tasks = by_subtopology<StreamsTaskIds>(tasks, Role::active);
         result.response.standby_tasks = by_subtopology<StreamsTaskIds>(tasks, Role::standby);
         result.response.warmup_tasks = by_subtopology<StreamsTaskIds>(tasks, Role::warmup);
