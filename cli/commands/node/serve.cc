@@ -47,9 +47,10 @@ void raise_open_files(size_t wanted) {
                  limit, most);
     if (limit < enough)
         spdlog::warn(
-            "the limit of open files, {}, is low: each segment of a partition takes a descriptor "
-            "or two, and each connection one; without a free one they are refused. Raise it to {} "
-            "or more (ulimit -Hn, LimitNOFILE= of systemd, --ulimit nofile= of containers)",
+            "the limit of open files, {}, is low: each replica takes two descriptors, and each "
+            "connection one; without a free one they are refused. Raise it to {} or more (ulimit "
+            "-Hn, LimitNOFILE= of systemd, --ulimit nofile= of containers). `moldau cluster "
+            "check` computes the minimum for this broker's replicas",
             limit, 10 * enough);
     if (most < wanted)
         spdlog::warn("max.connections is {} instead of {}: half of that limit is kept for files",
