@@ -4,7 +4,6 @@
 
 #include "common/metadata/internal_topics.h"
 #include "common/security/rights/acls.h"
-#include "controller/decisions/configs.h"
 #include "controller/decisions/features.h"
 #include "controller/decisions/reassignments.h"
 #include "controller/decisions/security.h"
@@ -34,16 +33,6 @@ class RegistryTopicTest : public testing::Test {
                 topic.configs.push_back({std::string(config.name), std::string(config.value)});
         return cluster.commit(create_topics(cluster.state(), request, cluster.next_ids(1), 0))
             .topics.at(0)
-            .error_code;
-    }
-    Code set(const std::string& topic, const std::string& name, const std::string& value) {
-        kafka::IncrementalAlterConfigsRequest request;
-        auto& resource = request.resources.emplace_back();
-        resource.resource_type = 2;
-        resource.resource_name = topic;
-        resource.configs.push_back({.name = name, .value = value});
-        return cluster.commit(incremental_alter_configs(cluster.state(), request))
-            .responses.at(0)
             .error_code;
     }
     Code allow_subject() {
@@ -89,17 +78,21 @@ TEST_F(RegistryTopicTest, ThereIsOnlyOne) {
     ASSERT_EQ(create("_schemas", true), Code::none);
     EXPECT_EQ(create("second", true), Code::topic_already_exists);
     ASSERT_EQ(create("second", false), Code::none);
-    EXPECT_EQ(set("second", "schema.registry.store", "true"), Code::policy_violation);
+    EXPECT_EQ(cluster.set_topic_config("second", "schema.registry.store", "true"),
+              Code::policy_violation);
 }
 
 TEST_F(RegistryTopicTest, KeepsTheConfigsThatItsRecordsDependOn) {
     ASSERT_EQ(create("_schemas", true), Code::none);
-    EXPECT_EQ(set("_schemas", "cleanup.policy", "delete"), Code::policy_violation);
-    EXPECT_EQ(set("_schemas", "schema.registry.store", "false"), Code::policy_violation);
-    EXPECT_EQ(set("_schemas", "value.schema.validation.strict", "TRUE"), Code::policy_violation);
-    EXPECT_EQ(set("_schemas", "errors.deadletterqueue.group.enable", "true"),
+    EXPECT_EQ(cluster.set_topic_config("_schemas", "cleanup.policy", "delete"),
               Code::policy_violation);
-    EXPECT_EQ(set("_schemas", "min.insync.replicas", "1"), Code::none);
+    EXPECT_EQ(cluster.set_topic_config("_schemas", "schema.registry.store", "false"),
+              Code::policy_violation);
+    EXPECT_EQ(cluster.set_topic_config("_schemas", "value.schema.validation.strict", "TRUE"),
+              Code::policy_violation);
+    EXPECT_EQ(cluster.set_topic_config("_schemas", "errors.deadletterqueue.group.enable", "true"),
+              Code::policy_violation);
+    EXPECT_EQ(cluster.set_topic_config("_schemas", "min.insync.replicas", "1"), Code::none);
 }
 
 TEST_F(RegistryTopicTest, IsNeitherDeletedNorGrownForABrokerThatDoesNotKnowItYet) {
@@ -131,7 +124,8 @@ TEST_F(RegistryTopicTest, NeitherItNorAclsForSubjectsExistBesideOlderNodes) {
 TEST_F(RegistryTopicTest, ItAndValidationAndAclsForSubjectsPreventADowngrade) {
     EXPECT_EQ(downgrade_error(), "");
     ASSERT_EQ(create("orders", false), Code::none);
-    ASSERT_EQ(set("orders", "confluent.value.schema.validation", "true"), Code::none);
+    ASSERT_EQ(cluster.set_topic_config("orders", "confluent.value.schema.validation", "true"),
+              Code::none);
     EXPECT_TRUE(downgrade_error().starts_with("topic orders has schema validation"));
     ASSERT_EQ(allow_subject(), Code::none);
     EXPECT_TRUE(downgrade_error().starts_with("there are ACLs for subjects"));

@@ -1,10 +1,8 @@
 #include "controller/decisions/tenant_limits.h"
 
-#include <cstdint>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/tenant_options.h"
 #include "common/metadata/internal_topics.h"
 
 namespace controller {
@@ -37,14 +35,17 @@ std::optional<Error> replicas_limit_error(const State& state, size_t replicas) {
     return std::nullopt;
 }
 
-}  // namespace
+using ConfigLimits = base::Result<std::vector<config::ConfigLimit>>;
 
-std::optional<Error> config_limit_error(const State& state, std::string_view topic,
-                                        const config::Configs& before,
-                                        const config::Configs& after) {
-    if (after.empty() || is_brokers_topic(topic, after)) return std::nullopt;
-    const auto limits = config::parse_config_limits(
+ConfigLimits config_limits_of(const State& state) {
+    return config::parse_config_limits(
         state.configs().broker(config::topic_config_limits).value.value_or(""));
+}
+
+std::optional<Error> changed_configs_error(const ConfigLimits& limits,
+                                           const config::Configs& before,
+                                           const config::Configs& after) {
+    if (after.empty()) return std::nullopt;
     // A later release may have stored a limit that this one can't read.
     if (!limits.ok()) return policy_violation(base::message(limits.status()));
     for (const config::ConfigLimit& limit : *limits) {
@@ -58,15 +59,28 @@ std::optional<Error> config_limit_error(const State& state, std::string_view top
     return std::nullopt;
 }
 
+}  // namespace
+
+std::optional<Error> config_limit_error(const State& state, std::string_view topic,
+                                        const config::Configs& before,
+                                        const config::Configs& after) {
+    if (is_brokers_topic(topic, after)) return std::nullopt;
+    return changed_configs_error(config_limits_of(state), before, after);
+}
+
 CreationLimits::CreationLimits(const State& state, std::optional<Tenant> tenant)
-    : state_(state), tenant_(std::move(tenant)) {}
+    : state_(state),
+      tenant_(std::move(tenant)),
+      config_limits_(config_limits_of(state)),
+      overrides_(config::parse_partition_overrides(
+          state.configs().broker_string(config::user_partition_overrides))) {}
 
 std::optional<Error> CreationLimits::creation_error(std::string_view topic, size_t partitions,
                                                     size_t replicas,
                                                     const config::Configs& configs) {
     if (is_brokers_topic(topic, configs)) return std::nullopt;
     if (auto error = replicas_limit_error(state_, replicas)) return error;
-    if (auto error = config_limit_error(state_, topic, {}, configs)) return error;
+    if (auto error = changed_configs_error(config_limits_, {}, configs)) return error;
     return partitions_error(partitions, partitions);
 }
 
@@ -83,11 +97,9 @@ std::optional<Error> CreationLimits::partitions_error(size_t total, size_t added
 }
 
 std::optional<Error> CreationLimits::tenant_error(size_t added) {
-    const auto overrides = config::parse_partition_overrides(
-        state_.configs().broker_string(config::user_partition_overrides));
-    if (!overrides.ok()) return policy_violation(base::message(overrides.status()));
-    const auto own = overrides->find(tenant_->principal);
-    const bool has_own = own != overrides->end();
+    if (!overrides_.ok()) return policy_violation(base::message(overrides_.status()));
+    const auto own = overrides_->find(tenant_->principal);
+    const bool has_own = own != overrides_->end();
     const size_t max =
         has_own ? static_cast<size_t>(own->second) : limit_of(state_, config::user_max_partitions);
     // A limit that the whole cluster stays below, such as the default, needs no count.

@@ -1,10 +1,14 @@
 #pragma once
 #include <cstddef>
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "common/config/tenant_options.h"
 #include "common/kafka/errors.h"
 #include "controller/decisions/decision.h"
 
@@ -43,6 +47,8 @@ class CreationLimits {
 
     const State state_;
     const std::optional<Tenant> tenant_;
+    const base::Result<std::vector<config::ConfigLimit>> config_limits_;
+    const base::Result<std::map<std::string, int64_t>> overrides_;
     std::optional<size_t> existing_;  // the tenant's partitions before the request, once counted
     size_t added_ = 0;
 };

@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "common/config/tenant_options.h"
-#include "controller/decisions/configs.h"
 #include "controller/decisions/testing.h"
 #include "controller/decisions/topics.h"
 
@@ -54,16 +53,6 @@ class TenantLimitsTest : public testing::Test {
             .results.at(0)
             .error_code;
     }
-    Code set(const std::string& name, const std::string& option, const std::string& value) {
-        kafka::IncrementalAlterConfigsRequest request;
-        auto& resource = request.resources.emplace_back();
-        resource.resource_type = 2;
-        resource.resource_name = name;
-        resource.configs.push_back({.name = option, .value = value});
-        return cluster.commit(incremental_alter_configs(cluster.state(), request))
-            .responses.at(0)
-            .error_code;
-    }
 
     TestCluster cluster{4};
     std::optional<Tenant> tenant;
@@ -105,9 +94,9 @@ TEST_F(TenantLimitsTest, BoundOnlyTheOptionsThatChange) {
     EXPECT_EQ(create(configured("b", "1001")), Code::policy_violation);
     EXPECT_EQ(message,
               "retention.ms=1001 is not allowed: topic.config.limits has retention.ms=..1000");
-    EXPECT_EQ(set("a", "retention.ms", "-1"), Code::policy_violation);
-    EXPECT_EQ(set("old", "segment.ms", "5000"), Code::none);
-    EXPECT_EQ(set("old", "retention.ms", "2000"), Code::policy_violation);
+    EXPECT_EQ(cluster.set_topic_config("a", "retention.ms", "-1"), Code::policy_violation);
+    EXPECT_EQ(cluster.set_topic_config("old", "segment.ms", "5000"), Code::none);
+    EXPECT_EQ(cluster.set_topic_config("old", "retention.ms", "2000"), Code::policy_violation);
 }
 
 TEST_F(TenantLimitsTest, TheBrokersOwnTopicsAreExempt) {

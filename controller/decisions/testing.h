@@ -7,6 +7,7 @@
 #include "common/metadata/records.h"
 #include "common/metadata/snapshot.h"
 #include "controller/decisions/brokers.h"
+#include "controller/decisions/configs.h"
 #include "controller/decisions/controller.h"
 #include "controller/decisions/decision.h"
 #include "controller/decisions/placement.h"
@@ -50,6 +51,15 @@ class TestCluster {
         std::vector<base::TopicId> out(n);
         for (auto& id : out) id = next_id();
         return out;
+    }
+    kafka::ErrorCode set_topic_config(const std::string& topic, const std::string& name,
+                                      const std::string& value) {
+        kafka::IncrementalAlterConfigsRequest request;
+        auto& resource = request.resources.emplace_back();
+        resource.resource_type = 2;
+        resource.resource_name = topic;
+        resource.configs.push_back({.name = name, .value = value});
+        return commit(incremental_alter_configs(state(), request)).responses.at(0).error_code;
     }
     void fence(int id) {
         v1::Record r;
