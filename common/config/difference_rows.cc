@@ -347,6 +347,13 @@ constexpr DifferenceRow kDifferenceRows[] = {
      .why =
          "After a lost response, Kafka Streams would not run those tasks until the next rebalance",
      .test = "services/groups/streams/group_test.cc::TasksWhoseResponseWasLostAreSentAgain"},
+    {.name = "rule-patterns",
+     .what = "The rules that turn a certificate or a Kerberos principal into a user's name have "
+             "RE2's syntax. A node does not start with lookaround, backreferences, possessive "
+             "quantifiers, Java's own classes, or a Kerberos rule that refers to a group by name",
+     .why = "A client's name can't make a match take exponential time",
+     .test = "common/security/identity/kerberos_rules_test.cc::"
+             "RejectsClassesThatJavaReadsDifferently"},
     {.name = "pattern-size",
      .what = "A pattern of a subscription is rejected if it is longer than 24 KiB, or as costly to "
              "compile",

@@ -93,6 +93,8 @@ base::Result<KerberosRules::Rule> KerberosRules::parse_rule(std::string_view tex
         ASSIGN_OR_RETURN(const std::string from, take_through(text, '/'));
         ASSIGN_OR_RETURN(rule.from, compile_rule_pattern(from));
         ASSIGN_OR_RETURN(rule.to, take_through(text, '/'));
+        if (!refers_to_groups_only(rule.to, 10))
+            return base::invalid("its replacement must refer to groups by number, as in $1");
         rule.replaces_all = take_prefix(text, "g");
     }
     take_prefix(text, "/");

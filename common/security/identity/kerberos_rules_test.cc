@@ -68,11 +68,20 @@ TEST(KerberosRules, NamesTheMistakeInARule) {
              {"RULE:[1:$2]", "only $0 to $1"},
              {"RULE:[1:$1](a", "a ) is missing"},
              {"RULE:[1:$1]([a)", "RE2"},
+             {"RULE:[1:$1]s/(?<n>.*)/${n}x/", "groups by number"},
              {"RULE:[1:$1]s/a/b", "a / is missing"},
              {"RULE:[1:$1]s/a/b/x", "it should end before x"}})
         EXPECT_THAT(
             kerberos_user(std::string("DEFAULT,") + rule, "ann@SHOP.ORG"),
             testing::AllOf(testing::StartsWith("error: rule 2, "), testing::HasSubstr(error)));
+}
+
+TEST(KerberosRules, RejectsClassesThatJavaReadsDifferently) {
+    for (const std::string pattern : {"[a-z&&[^b]]+", "[a-z&&n]+", "[a[n]]+"})
+        EXPECT_THAT(kerberos_user("RULE:[1:$1](" + pattern + ")s/.*/x/,DEFAULT", "ann@SHOP.ORG"),
+                    testing::HasSubstr("other names than in Java"));
+    for (const std::string pattern : {"[a-z&]+", "[a-z\\[]+", "[[:alpha:]]+", "ann|&&"})
+        EXPECT_EQ(kerberos_user("RULE:[1:$1](" + pattern + ")s/.*/x/", "ann@SHOP.ORG"), "x");
 }
 
 }  // namespace
