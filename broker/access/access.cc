@@ -2,14 +2,19 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
 #include "broker/access/scram_users.h"
 #include "common/base/check.h"
 #include "common/config/listener_options.h"
 #include "common/io/kerberos/acceptor.h"
+#include "common/io/kerberos/keytab.h"
 #include "common/io/shard.h"
 #include "common/metadata/delegation_token.h"
 #include "common/security/identity/principal_source.h"
+#include "spdlog/spdlog.h"
 
 namespace broker {
 
@@ -23,7 +28,7 @@ base::Status invalid_listener_option(const std::string& listener, const std::str
     return base::invalid("listener " + listener + ": " + option + ": " + why);
 }
 
-base::Result<identity::MechanismFactory> kerberos_logins(const config::ListenerView& options) {
+base::Result<identity::KerberosLogin> kerberos_login(const config::ListenerView& options) {
     ASSIGN_OR_RETURN(
         const auto jaas,
         identity::parse_jaas(options.get(identity::kGssapi, "sasl.jaas.config").value_or("")));
@@ -31,6 +36,32 @@ base::Result<identity::MechanismFactory> kerberos_logins(const config::ListenerV
     if (login.service.empty())
         login.service = options.get(identity::kKerberosServiceOption)
                             .value_or(identity::kDefaultKerberosService);
+    return login;
+}
+
+/// This is no error, because a client may resolve the advertised name to another one.
+void warn_of_missing_key(const ListenerSettings& listener, const config::Configs& configs) {
+    const auto login = kerberos_login(
+        config::ListenerView(configs, listener.name).for_mechanism(identity::kGssapi));
+    if (!login.ok()) return;
+    const bool accepts_all = login->principal.empty() || login->principal == "*";
+    const auto accepted = accepts_all ? io::kerberos::principals_in_keytab(login->keytab)
+                                      : std::set{login->principal};
+    const std::string service =
+        accepts_all ? login->service : login->principal.substr(0, login->principal.find('/'));
+    const std::string wanted = service + "/" + absl::AsciiStrToLower(listener.advertised_host);
+    const auto is_wanted = [&](const std::string& one) {
+        return one.substr(0, one.find('@')) == wanted;
+    };
+    if (!accepted.ok() || std::ranges::any_of(*accepted, is_wanted)) return;
+    spdlog::warn(
+        "listener {}: Kerberos clients will present tickets for {}, but it accepts only {}. "
+        "Correct the keytab and its principal, or advertised.listeners",
+        listener.name, wanted, absl::StrJoin(*accepted, ", "));
+}
+
+base::Result<identity::MechanismFactory> kerberos_logins(const config::ListenerView& options) {
+    ASSIGN_OR_RETURN(identity::KerberosLogin login, kerberos_login(options));
     ASSIGN_OR_RETURN(auto rules,
                      identity::KerberosRules::parse(options.list(identity::kKerberosRulesOption)));
     return io::kerberos::open_acceptor(std::move(login), std::move(rules));
@@ -43,8 +74,10 @@ Access::Access() = default;
 base::Result<std::unique_ptr<Access>> Access::open(const Settings& settings) {
     std::unique_ptr<Access> out(new Access());
     out->token_key_ = metadata::token_secret_key(settings.static_configs);
-    for (const auto& l : settings.listeners)
+    for (const auto& l : settings.listeners) {
         RETURN_IF_ERROR(out->add(settings, l.name, l.protocol));
+        if (out->listeners_.at(l.name).kerberos) warn_of_missing_key(l, settings.static_configs);
+    }
     if (const auto& cluster = settings.cluster; !cluster.listen.empty())
         RETURN_IF_ERROR(out->add(settings, cluster.listener,
                                  config::accepts_tls_and_plaintext(settings.static_configs)

@@ -6,6 +6,7 @@
 #include "common/base/text_file.h"
 #include "common/config/server_properties.h"
 #include "common/io/shard.h"
+#include "common/kafka_client/settings.h"
 
 namespace cli {
 namespace {
@@ -27,7 +28,12 @@ base::Result<ClientProperties> read_client_properties(const std::string& file) {
     auto properties = config::parse_properties(text);
     if (!properties.ok()) return base::invalid(file + ": " + base::message(properties.status()));
     ClientProperties out;
-    for (const auto& [key, value, line] : *properties) out[key] = base::trimmed(value);
+    for (const auto& [key, value, line] : *properties) {
+        // Without the key that was meant, the command would log in with the environment's.
+        if (key.starts_with("sasl.aws.") && !kafka_client::is_client_option(key))
+            return base::invalid(file + ": there is no option " + key);
+        out[key] = base::trimmed(value);
+    }
     return out;
 }
 

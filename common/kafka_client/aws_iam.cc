@@ -27,7 +27,9 @@ constexpr char from_broker[] = "broker";
 base::Result<std::string> checked_region(const std::string& region) {
     static const auto form = base::Regex::compile("[a-z]{2,4}(-[a-z]+){1,3}-[0-9]{1,2}");
     if (form->matches_whole(region)) return region;
-    return base::invalid(absl::StrCat("AWS IAM needs the cluster's region\nSet ", aws_region_option,
+    return base::invalid(absl::StrCat("AWS IAM needs the cluster's region",
+                                      region.empty() ? "" : ", and '" + region + "' is none",
+                                      "\nSet ", aws_region_option,
                                       " to a name such as eu-central-1."));
 }
 

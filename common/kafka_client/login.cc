@@ -59,6 +59,10 @@ void Login::handshake() {
     const auto on_response = [this](const base::Result<Reply<Response>>& reply) {
         const Response& response = reply->response;
         if (response.error_code == kafka::ErrorCode::none) return run_mechanism();
+        if (response.error_code == kafka::ErrorCode::illegal_sasl_state)
+            return reject(
+                "that listener takes no log-in\nUse the port of a SASL listener, or a "
+                "security.protocol without SASL.");
         if (response.error_code != kafka::ErrorCode::unsupported_sasl_mechanism)
             return reject(std::string(kafka::name(response.error_code)));
         reject("it takes " + single_line(absl::StrJoin(response.mechanisms, ", ")) +

@@ -94,6 +94,12 @@ base::Result<Credentials> acquire(const std::string& principal, gss_cred_usage_t
     return credentials;
 }
 
+bool has_expired(const Credentials& credentials) {
+    OM_uint32 minor = 0, seconds = 0;
+    return gss_inquire_cred(&minor, credentials.get(), nullptr, &seconds, nullptr, nullptr) ==
+           GSS_S_CREDENTIALS_EXPIRED;
+}
+
 base::Result<std::string> wrap_no_security_layer(const Context& context) {
     OM_uint32 minor = 0;
     gss_buffer_desc plain = input(kNoSecurityLayer);

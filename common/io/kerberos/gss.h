@@ -62,6 +62,8 @@ base::Result<std::string> display_name(const Name&);
 base::Result<Credentials> acquire(const std::string& principal, gss_cred_usage_t,
                                   const std::map<std::string, std::string>& store);
 
+bool has_expired(const Credentials&);
+
 /// After the context is established, the server offers security layers and the client chooses one
 /// (RFC 4752, 3.1). Kafka uses none, and leaves encryption to TLS. This is the message of both.
 base::Result<std::string> wrap_no_security_layer(const Context&);

@@ -1,13 +1,16 @@
 #include "common/io/kerberos/initiator.h"
 
+#include <algorithm>
 #include <deque>
 #include <mutex>
+#include <optional>
 #include <system_error>
 #include <thread>
 #include <utility>
 
 #include "common/base/function.h"
 #include "common/io/kerberos/gss.h"
+#include "common/io/kerberos/keytab.h"
 #include "common/io/kerberos/memory_file.h"
 #include "common/io/shard.h"
 
@@ -78,8 +81,10 @@ class Initiator : public std::enable_shared_from_this<Initiator> {
                                    (login_.principal.empty() ? "" : " as " + login_.principal);
         ASSIGN_OR_RETURN(const auto store, credential_store());
         auto acquired = acquire(login_.principal, GSS_C_INITIATE, store);
+        if (acquired.ok() && login_.keytab.empty() && has_expired(*acquired))
+            acquired = absl::UnauthenticatedError("the ticket has expired");
         if (acquired.ok()) return acquired;
-        return explained(failed, acquired.status(),
+        return explained(failed, missing_key().value_or(acquired.status()),
                          login_.keytab.empty()
                              ? "Run kinit, or name a keytab."
                              : "The keytab must have the principal's current key, and krb5.conf "
@@ -93,6 +98,20 @@ class Initiator : public std::enable_shared_from_this<Initiator> {
     }
 
   private:
+    /// In this case the library only says that it has found no ticket cache.
+    std::optional<base::Status> missing_key() const {
+        if (login_.keytab.empty() || login_.principal.empty()) return std::nullopt;
+        const auto present = principals_in_keytab(login_.keytab);
+        if (!present.ok()) return present.status();
+        const auto is_wanted = [this](const std::string& one) {
+            return one == login_.principal || one.starts_with(login_.principal + "@");
+        };
+        if (std::ranges::any_of(*present, is_wanted)) return std::nullopt;
+        return base::not_found(present->empty() ? "the keytab is empty"
+                                                : "the keytab has no key for it, but one for " +
+                                                      *present->begin());
+    }
+
     base::Result<std::map<std::string, std::string>> credential_store() {
         std::map<std::string, std::string> store;
         if (login_.keytab.empty()) {

@@ -96,10 +96,11 @@ def test_commands_log_in(source, topic, lines, env):
     ((*keys(USER), "sasl.aws.secret.access.key=wrong"), "refuses the log-in"),
     ((*keys(USER), "sasl.aws.region=us-east-1"), "refuses the log-in"),
     ((*keys(USER), "sasl.aws.region=example.org/"), "Set sasl.aws.region"),
+    ((*keys(USER), "sasl.aws.secret.key=misspelled"), "there is no option sasl.aws.secret.key"),
     ((*keys(USER), "security.protocol=SASL_PLAINTEXT"), "Set security.protocol=SASL_SSL"),
     ((*keys(USER), 'sasl.jaas.config=IAMLoginModule required awsRoleArn="other";'), "awsRoleArn"),
     ((f"sasl.aws.region={REGION}",), "must have AWS_ACCESS_KEY_ID"),
-], ids=["key", "region", "no-region", "plaintext", "role", "no-keys"])
+], ids=["key", "region", "no-region", "typo", "plaintext", "role", "no-keys"])
 def test_a_command_names_its_mistake(source, lines, reason):
     result = moldau("topic", "list", "-b", source.address, "--command-config", source.properties(IAM, *lines))
     assert result.code != OK

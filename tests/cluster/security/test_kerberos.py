@@ -152,7 +152,7 @@ def test_commands_log_in(kdc, secured, way):
 
 @pytest.mark.parametrize(("principal", "line", "reason"), [
     (None, "", "Run kinit, or name a keytab."),
-    ("ann", "sasl.kerberos.principal=ben", "The keytab must have the principal's current key"),
+    ("ann", "sasl.kerberos.principal=ben", f"the keytab has no key for it, but one for ann@{REALM}"),
     ("ann", "sasl.kerberos.service.name=other", "can't get a Kerberos ticket for other/localhost"),
     ("absent", "", "absent.keytab"),
 ])
@@ -160,6 +160,13 @@ def test_a_command_names_its_mistake(kdc, secured, principal, line, reason):
     result = run_as(properties(kdc, secured, principal, line), secured, "topic", "list")
     assert result.code != OK
     assert reason in result.err
+
+
+def test_a_command_with_an_expired_ticket_suggests_kinit(kdc, secured):
+    kdc.add("brief", "-maxlife", "1 second")
+    file, tickets = properties(kdc, secured, None), kdc.kinit("brief")
+    wait_until(lambda: "the ticket has expired\n" in (result := run_as(file, secured, "topic", "list", env=tickets)).err
+               and "Run kinit" in result.err, "the ticket expires")
 
 
 def test_a_new_keytab_needs_no_restart(kdc, tmp_path):
@@ -178,6 +185,11 @@ def test_without_a_principal_only_the_service_is_accepted(kdc, tmp_path):
     with kerberos_cluster(kdc, tmp_path, "sasl.kerberos.service.name=events", principal="*") as cluster:
         assert "are not accepted" in run_as(properties(kdc, cluster, "ann"), cluster, "topic", "list").err
         wait_until(lambda: f"the ticket is for {BROKER}, but" in cluster.log(), "the reason is logged")
+        assert f"will present tickets for events/localhost, but it accepts only {BROKER}" in cluster.log()
+
+
+def test_a_listener_with_the_right_key_does_not_warn(secured):
+    assert "will present tickets" not in secured.log()
 
 
 def test_a_keytab_without_the_principal_ends_the_start(kdc, tmp_path):
