@@ -210,9 +210,10 @@ GroupDescription group_description(const StreamsGroupDescribeResponse::Described
     }
     const PartitionOwners owners = owner_names(out.members);
     for (auto& member : out.members)
-        member.status = out.state == "NotReady" ? "waits for topics that are missing or have the "
-                                                  "wrong number of partitions; its log names them"
-                                                : consumer_status(member, out, owners);
+        member.status = out.state == "NotReady"
+                            ? "waits for topics that are missing or have the "
+                              "wrong number of partitions; the coordinator's log names them"
+                            : consumer_status(member, out, owners);
     return out;
 }
 

@@ -103,6 +103,8 @@ void Coordinator::log(const GroupEvent& event) const {
         case GroupEvent::preparing_rebalance:
             return spdlog::info("{} preparing rebalance: {}", label, printable(event.reason));
         case GroupEvent::stable:
+            if (!event.reason.empty())
+                return spdlog::info("{} is not ready: {}", label, printable(event.reason));
             return spdlog::info("{} stabilized with {} members", label, event.members);
         case GroupEvent::empty:
             return spdlog::info("{} is now empty", label);

@@ -111,7 +111,7 @@ struct GroupEvent {
     std::string group;
     int32_t generation = 0;  // or the group epoch; while a classic group prepares, the old one
     size_t members = 0;
-    std::string reason = {};  // why it rebalances
+    std::string reason = {};  // why it rebalances, or why a stable group has no assignment
     GroupType type = GroupType::classic;
 
     bool operator==(const GroupEvent&) const = default;

@@ -43,7 +43,7 @@ void Group::report(GroupEvent::Kind kind, Turn& turn, std::string reason) const 
 void Group::report_if_stable(Turn& turn) {
     if (turn.changes.records.empty() || state() != State::stable) return;
     held_.reset();
-    if (std::exchange(rebalancing_, false)) report(GroupEvent::stable, turn);
+    if (std::exchange(rebalancing_, false)) report(GroupEvent::stable, turn, problem());
 }
 
 void Group::remove(const std::vector<std::string>& member_ids, std::string_view why, Turn& turn) {

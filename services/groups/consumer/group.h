@@ -135,6 +135,8 @@ class Group {
     virtual assignment::Output assign(assignment::Input&) const;
     /// Whether some of the member's topics can't be assigned yet.
     virtual bool awaits_topics(const Member& member) const { return awaits_pattern(member); }
+    /// Why the members get nothing although the group is stable. It is empty if they do.
+    virtual std::string problem() const { return {}; }
     virtual int64_t target_delay_ms(Now) const;
     virtual std::set<std::string_view> subscribed_topics() const;
     /// The group epoch rises when this changes.

@@ -98,6 +98,10 @@ bool Group::awaits_topics(const consumer::Member&) const {
     return !layout().missing_topics.empty();
 }
 
+std::string Group::problem() const {
+    return layout().problem ? layout().problem->status_detail : "";
+}
+
 int64_t Group::target_delay_ms(Now now) const {
     return std::max(first_target_at_ - now.instant, Base::target_delay_ms(now));
 }

@@ -95,6 +95,7 @@ class Group final : private consumer::Group {
     }
     assignment::Output assign(assignment::Input&) const override;
     bool awaits_topics(const consumer::Member&) const override;
+    std::string problem() const override;
     int64_t target_delay_ms(Now) const override;
     std::set<std::string_view> subscribed_topics() const override;
     int64_t input_hash() const override;

@@ -125,6 +125,13 @@ TEST_F(StreamsGroupTest, MissedTasksAreSentAgainInALaterEpoch) {
     EXPECT_EQ(step(b).active_tasks, lost.active_tasks);
 }
 
+TEST_F(StreamsGroupTest, TheLogSaysWhyAGroupIsNotReady) {
+    cluster.delete_topic("t");
+    step(a);
+    ASSERT_EQ(events.back().kind, GroupEvent::stable);
+    EXPECT_EQ(events.back().reason, "Source topics t are missing.");
+}
+
 TEST_F(StreamsGroupTest, EndpointsAreSentWhenTheyChangeButNotAfterAFailover) {
     settle({&a, &b});
     fail_over();
