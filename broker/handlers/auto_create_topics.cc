@@ -44,6 +44,13 @@ void audit_auto_creation(const Call& call, const std::string& topic, kafka::Erro
                                     .details = {{"automatic", "true"}}});
 }
 
+/// A Metadata response has no text for its errors, and librdkafka reports only a timeout.
+void log_violation(const Call& call, const std::string& topic, const std::string& reason) {
+    if (call.local.refusals.should_log(topic + reason, call.local.shard.now()))
+        spdlog::info("[{}] topic not auto-created for client {} at {}: {}", topic, call.client_id,
+                     call.client_host, reason);
+}
+
 void request_auto_creation(const CallPtr& call, CreatableTopics topics,
                            base::Function<void(std::map<std::string, kafka::Error>)> done) {
     kafka::CreateTopicsRequest request;
@@ -68,6 +75,8 @@ void request_auto_creation(const CallPtr& call, CreatableTopics topics,
                                           "not created yet: " + topic.error_message.value_or("")};
                 else if (topic.error_code != kafka::ErrorCode::topic_already_exists)
                     failed[topic.name] = {topic.error_code, topic.error_message.value_or("")};
+                if (topic.error_code == kafka::ErrorCode::policy_violation)
+                    log_violation(*call, topic.name, topic.error_message.value_or(""));
             }
             done(std::move(failed));
         },

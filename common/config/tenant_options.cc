@@ -105,6 +105,11 @@ std::vector<base::Option> tenant_options() {
     return all;
 }
 
+bool is_tenant_option(std::string_view name) {
+    static const std::vector<base::Option> options = tenant_options();
+    return std::ranges::contains(options, name, &base::Option::name);
+}
+
 bool ConfigLimit::allows(const std::string& value) const {
     if (!choices.empty()) {
         const auto is_choice = [this](const std::string& one) {
@@ -123,6 +128,8 @@ base::Result<std::vector<ConfigLimit>> parse_config_limits(std::string_view text
     std::vector<ConfigLimit> out;
     for (const std::string& entry : base::split_list(text)) {
         auto limit = parse_config_limit(entry);
+        if (limit.ok() && std::ranges::contains(out, limit->option, &ConfigLimit::option))
+            limit = base::invalid(limit->option->name + " has two entries");
         if (!limit.ok())
             return base::invalid(std::string(topic_config_limits) + ": " +
                                  base::message(limit.status()));
@@ -144,6 +151,9 @@ base::Result<std::map<std::string, int64_t>> parse_partition_overrides(std::stri
             return base::invalid(std::string(user_partition_overrides) + ": " +
                                  entry.substr(0, 100) +
                                  " is not User:NAME:NUMBER. Put semicolons between the users");
+        if (principal == "User:*")
+            return base::invalid(std::string(user_partition_overrides) +
+                                 ": User:* names no user. Set " + user_max_partitions + " instead");
         out[principal] = limit;
     }
     return out;

@@ -20,6 +20,7 @@ inline constexpr const char* user_partition_overrides = "user.max.partitions.ove
 
 /// Returns their rows of broker_options().
 std::vector<base::Option> tenant_options();
+bool is_tenant_option(std::string_view name);
 
 /// The values that one option of a topic may have: a range of numbers, or a set of choices.
 struct ConfigLimit {

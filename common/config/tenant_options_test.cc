@@ -55,6 +55,7 @@ TEST(TenantOptions, MistakesInLimitsAreNamed) {
     EXPECT_THAT(error("retention.ms=..7d"), HasSubstr("7d"));
     EXPECT_THAT(error("retention.ms=9..5"), HasSubstr("allows no value"));
     EXPECT_THAT(error("cleanup.policy=delete,compact"), HasSubstr("compact is neither"));
+    EXPECT_THAT(error("retention.ms=..5,retention.ms=7.."), HasSubstr("has two entries"));
     EXPECT_THAT(error("write.caching=a..b"), HasSubstr("a..b"));
 }
 
@@ -63,7 +64,8 @@ TEST(TenantOptions, OverridesTakeTheNamesOfCertificates) {
     ASSERT_TRUE(overrides.ok()) << overrides.status();
     EXPECT_EQ(*overrides,
               (std::map<std::string, int64_t>{{"User:CN=ann,O=shop", 500}, {"User:bob", 0}}));
-    for (const char* wrong : {"ann:5", "User:ann", "User:5", "User:ann:-1", "User:a:1,User:b:2"})
+    for (const char* wrong :
+         {"ann:5", "User:ann", "User:5", "User:ann:-1", "User:a:1,User:b:2", "User:*:5"})
         EXPECT_NE(tenant_option_error(user_partition_overrides, wrong), "") << wrong;
 }
 

@@ -11,6 +11,7 @@
 #include "common/config/group_options.h"
 #include "common/config/group_settings.h"
 #include "common/config/option_rules.h"
+#include "common/config/tenant_options.h"
 #include "common/config/topic_options.h"
 #include "common/kafka/config_operation.h"
 #include "common/metadata/features.h"
@@ -135,6 +136,8 @@ kafka::Outcome<const base::Option*> broker_option(const std::string& name, bool 
                                "]. It can only be changed by a restart");
     if (all && option->scope != base::OptionScope::cluster)
         return invalid_request(name + " can only be changed for one broker at a time");
+    if (!all && config::is_tenant_option(name))
+        return invalid_request(name + " is enforced by the controller, so set it for all brokers");
     return option;
 }
 
@@ -266,6 +269,7 @@ kafka::Outcome<Records> changed(const State& state, int8_t type, const std::stri
         if (!metadata::is_read_only_copy(*state.image.topic(name)))
             if (auto e = config_limit_error(state, name, resource->now, next)) return *e;
     }
+    if (auto e = contradictory_limits_error(next)) return *e;
     if (locks_out_clients(next) && !locks_out_clients(resource->now))
         return invalid_request(
             "this would lock out all clients: max.connections must be above 0, and so must "

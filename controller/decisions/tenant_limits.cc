@@ -68,6 +68,15 @@ std::optional<Error> config_limit_error(const State& state, std::string_view top
     return changed_configs_error(config_limits_of(state), before, after);
 }
 
+std::optional<Error> contradictory_limits_error(const config::Configs& configs) {
+    const config::ConfigView view(configs);
+    if (view.broker_int(config::topic_min_replicas) <= view.broker_int(config::topic_max_replicas))
+        return std::nullopt;
+    return Error{kafka::ErrorCode::invalid_config,
+                 absl::StrCat(config::topic_min_replicas, " is larger than ",
+                              config::topic_max_replicas, ", so no topic could be created")};
+}
+
 CreationLimits::CreationLimits(const State& state, std::optional<Tenant> tenant)
     : state_(state),
       tenant_(std::move(tenant)),

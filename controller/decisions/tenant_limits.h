@@ -28,6 +28,9 @@ std::optional<kafka::Error> config_limit_error(const State&, std::string_view to
                                                const config::Configs& before,
                                                const config::Configs& after);
 
+/// Fails if these configs of the brokers would let no client create a topic.
+std::optional<kafka::Error> contradictory_limits_error(const config::Configs&);
+
 /// The limits on the topics and partitions that one request creates.
 class CreationLimits {
   public:

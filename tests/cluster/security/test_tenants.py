@@ -4,6 +4,7 @@ import pytest
 
 from tests.harness.command import ERROR, OK, moldau
 from tests.harness.local import Cluster
+from tests.harness.waiting import wait_until
 from tests.support.calls import metadata
 from tests.support.users import login_of
 from tests.support.wire import Connection
@@ -55,6 +56,13 @@ def test_automatic_creation_has_the_same_limit(secured, tmp_path):
     carl("topic", "create", "carl.a", "-p", 4)
     with Connection(secured.port, login=carl.login) as connection:
         assert metadata(connection, "carl.b") == [POLICY_VIOLATION]
+    wait_until(lambda: "[carl.b] topic not auto-created" in secured.log(), "the reason is logged")
+
+
+def test_limits_that_could_not_work_are_rejected(secured):
+    assert "set it for all brokers" in secured("broker", "alter", 0, "--set", "topic.max.partitions=2", code=ERROR).err
+    contradiction = ("--set", "topic.min.replication.factor=3", "--set", "topic.max.replication.factor=2")
+    assert "no topic could be created" in secured("broker", "alter", "--all", *contradiction, code=ERROR).err
 
 
 def test_the_limits_of_a_topic_apply_to_super_users_too(secured):
