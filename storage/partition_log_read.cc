@@ -11,8 +11,9 @@ namespace storage {
 
 namespace {
 
-/// Bounds the files that one read opens, however small the segments are.
-constexpr size_t max_segments_per_read = 64;
+/// Bounds the files that one read opens, however small the segments are. A fetch may read
+/// thousands of partitions, and in Kafka gets one segment of each.
+constexpr size_t max_segments_per_read = 4;
 
 /// Calls `see` with each record of the batch and its leader epoch, until it returns false.
 /// kResourceExhausted if the records decompress to more than `max_record_bytes`.

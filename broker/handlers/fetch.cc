@@ -8,6 +8,7 @@
 #include "broker/handlers/fetch_routing.h"
 #include "broker/handlers/handlers.h"
 #include "broker/requests/quotas.h"
+#include "broker/shard/fair_worker.h"
 #include "common/io/shard.h"
 #include "common/io/turns.h"
 #include "replication/disk_read.h"
@@ -172,13 +173,16 @@ class Fetch : public std::enable_shared_from_this<Fetch> {
         read_from(0);
     }
 
-    /// Thousands of partitions take several turns.
+    /// Thousands of partitions take several turns, between which the shard serves other clients.
     void read_from(size_t first) {
-        constexpr size_t kItemsPerCheck = 64;
+        constexpr size_t kItemsPerCheck = 16;
         for (size_t i = first; i < items_.size(); ++i) {
             if (i > first && i % kItemsPerCheck == 0 && io::is_turn_used_up())
-                return call_->local.shard.post(
-                    [self = shared_from_this(), i] { self->read_from(i); });
+                return call_->local.long_tasks.run(
+                    user_for_turns(call_->principal.get(), call_->client_host),
+                    [self = shared_from_this(), i] {
+                        if (self->reply_.is_open()) self->read_from(i);
+                    });
             if (items_[i].error == ErrorCode::none && items_[i].preferred.value < 0) read_one(i);
         }
         done_one();
