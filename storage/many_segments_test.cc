@@ -69,6 +69,25 @@ TEST_F(ManySegmentsTest, OnlyTheFilesThatWereUsedLastAreOpen) {
     EXPECT_LE(open_files(), max_closable);
 }
 
+TEST_F(ManySegmentsTest, IdleFilesAreClosedForOneThatFindsNoDescriptor) {
+    open();
+    add_segments(100);
+    expect_every_record();
+    const size_t before = open_files();
+    disk->take_descriptors();
+    EXPECT_EQ(first_read_at(0), -1);
+    EXPECT_LT(open_files(), before);
+}
+
+TEST_F(ManySegmentsTest, OneReadOpensFewFiles) {
+    open();
+    add_segments(100);
+    const auto read = log->read(0, log->end(), 1 << 20, true);
+    ASSERT_TRUE(read.ok());
+    EXPECT_EQ(read->slices.size(), 4U);
+    EXPECT_EQ(read->next, 4 * 4);
+}
+
 TEST_F(ManySegmentsTest, RetentionMovesTheStartAtOnceAndRemovesTheFilesInSteps) {
     config.retention_bytes = 1;
     config.file_delete_delay_ms = 0;

@@ -23,12 +23,23 @@ void OpenFiles::set_descriptor_limit(uint64_t limit) {
     set_limits({.max_closable = std::min(limit / 4, max_closable), .scarce_from = limit / 8 * 3});
 }
 
-/// A file that was used since its last turn goes to the end of the queue again.
 void OpenFiles::add_closable(std::weak_ptr<SegmentFile> added) {
     std::unique_lock lock(mutex_);
     closable_.push_back(std::move(added));
-    for (size_t turns = 2 * closable_.size(); turns > 0 && closable_.size() > max_closable_;
-         --turns) {
+    close_down_to(max_closable_, lock);
+}
+
+bool OpenFiles::make_room() {
+    constexpr size_t room = 8;
+    std::unique_lock lock(mutex_);
+    const size_t before = closable_.size();
+    close_down_to(before - std::min(before, room), lock);
+    return before > 0;
+}
+
+/// A file that was used since its last turn goes to the end of the queue again.
+void OpenFiles::close_down_to(size_t closable, std::unique_lock<std::mutex>& lock) {
+    for (size_t turns = 2 * closable_.size(); turns > 0 && closable_.size() > closable; --turns) {
         std::weak_ptr<SegmentFile> oldest = std::move(closable_.front());
         closable_.pop_front();
         lock.unlock();

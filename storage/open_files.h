@@ -37,6 +37,9 @@ class OpenFiles {
 
     /// Adds a file that may be closed, and closes others if there are too many.
     void add_closable(std::weak_ptr<SegmentFile>);
+    /// Closes a few files, for one that has found no descriptor. Returns false if there are none.
+    bool make_room();
+    void close_down_to(size_t closable, std::unique_lock<std::mutex>&);
 
     std::atomic<size_t> max_closable_ = Limits().max_closable;
     std::atomic<size_t> scarce_from_ = Limits().scarce_from;

@@ -11,13 +11,23 @@ namespace storage {
 base::Result<std::shared_ptr<SegmentFile>> SegmentFile::open(io::Disk& disk,
                                                              const std::string& path, io::Open how,
                                                              Kind kind) {
-    ASSIGN_OR_RETURN(auto file, disk.open(path, how));
+    ASSIGN_OR_RETURN(auto file, open_with_room(disk, path, how));
     auto out = std::make_shared<SegmentFile>(disk, path, file->size(), kind);
     out->file_ = std::move(file);
     out->is_used_ = true;
     ++OpenFiles::of_process().count_;
     out->offer_to_close(std::unique_lock(out->mutex_));
     return out;
+}
+
+/// Connections and unsynced files may leave fewer descriptors than the idle files have.
+base::Result<std::unique_ptr<io::File>> SegmentFile::open_with_room(io::Disk& disk,
+                                                                    const std::string& path,
+                                                                    io::Open how) {
+    auto file = disk.open(path, how);
+    if (absl::IsResourceExhausted(file.status()) && OpenFiles::of_process().make_room())
+        return disk.open(path, how);
+    return file;
 }
 
 SegmentFile::SegmentFile(io::Disk& disk, std::string path, uint64_t size, Kind kind)
@@ -30,7 +40,7 @@ SegmentFile::~SegmentFile() {
 
 base::Status SegmentFile::reopen() const {
     if (disk_ == nullptr) return base::precondition(path_ + " was removed or replaced");
-    auto file = disk_->open(path_, io::Open::existing);
+    auto file = open_with_room(*disk_, path_, io::Open::existing);
     if (absl::IsNotFound(file.status()))
         return disk_->exists(parent_of(path_) + std::string(moving_suffix))
                    ? base::precondition(path_ + " is moving to another log directory")

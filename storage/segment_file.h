@@ -65,6 +65,9 @@ class SegmentFile final : public io::File, public std::enable_shared_from_this<S
     base::Result<std::shared_ptr<io::File>> acquire(Use) const;
     /// These two require the mutex.
     base::Status reopen() const;
+    static base::Result<std::unique_ptr<io::File>> open_with_room(io::Disk&,
+                                                                  const std::string& path,
+                                                                  io::Open);
     bool needs_no_sync() const;
     /// Releases the lock, and adds the file to OpenFiles if it has become closable.
     void offer_to_close(std::unique_lock<std::mutex>) const;

@@ -39,8 +39,8 @@ void tell_manager(const std::string& state) {
 }
 
 /// Raises the limit of descriptors, and says what it allows of the connections that are wanted.
-void raise_open_files(size_t wanted) {
-    constexpr uint64_t enough = 10'000;
+base::Status raise_open_files(size_t wanted) {
+    constexpr uint64_t minimum = 64, enough = 10'000;
     const uint64_t limit = io::raise_descriptor_limit();
     const size_t most = io::connections_within(wanted, limit);
     spdlog::info("at most {} files and connections may be open at once, {} of them connections",
@@ -55,6 +55,9 @@ void raise_open_files(size_t wanted) {
     if (most < wanted)
         spdlog::warn("max.connections is {} instead of {}: half of that limit is kept for files",
                      most, wanted);
+    if (limit >= minimum) return base::ok();
+    return base::precondition("a node can't start with a limit of " + std::to_string(limit) +
+                              " open files");
 }
 
 void warn_of_single_endpoint(const broker::Settings& settings) {
@@ -157,7 +160,7 @@ base::Status Serve::run() const {
         spdlog::warn("{}: {} is not enforced: {}", limit.from, limit.key, limit.why);
     const broker::Settings settings = settings_within_memory_limit(properties);
     broker::restrict_new_files(settings);
-    raise_open_files(settings.max_connections);
+    RETURN_IF_ERROR(raise_open_files(settings.max_connections));
     storage::OpenFiles::of_process().set_descriptor_limit(io::descriptor_limit());
     warn_of_single_endpoint(settings);
     warn_of_rack(settings);
