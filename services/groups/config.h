@@ -15,7 +15,9 @@ struct Config {
     int32_t metadata_max_bytes = 4'096;  // offset.metadata.max.bytes, of one committed offset
     int32_t commit_timeout_ms =
         5'000;  // offsets.commit.timeout.ms: the longest wait for durability
-    int32_t load_buffer_bytes = 5 << 20;  // offsets.load.buffer.size: one read while loading
+    /// One read while loading. All partitions load at once, and a parsed record is many times
+    /// larger.
+    int32_t load_buffer_bytes = 256 << 10;
     int32_t max_batch_bytes = 1'048'588;  // max.message.bytes of __consumer_offsets
 
     /// A join whose client has gone can't be told from a slow one; it is dropped after this long.

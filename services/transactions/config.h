@@ -53,7 +53,7 @@ struct Config {
     size_t requests_max = 20'000;
     /// transaction.remove.expired.transaction.cleanup.interval.ms
     int64_t expiration_check_ms = 3600'000;
-    int32_t load_buffer_bytes = 5 << 20;  // one read while loading
+    int32_t load_buffer_bytes = 256 << 10;  // one read while loading
 };
 
 }  // namespace transactions

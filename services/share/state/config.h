@@ -12,7 +12,7 @@ struct Config {
     int64_t prune_interval_ms = 300'000;          // state.topic.prune.interval.ms
     int64_t write_timeout_ms = 5'000;             // write.timeout.ms
 
-    int32_t load_buffer_bytes = 1 << 20;
+    int32_t load_buffer_bytes = 256 << 10;
 
     // The limits of one partition of __share_group_state.
     size_t max_share_partitions = 200'000;
