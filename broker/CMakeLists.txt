@@ -42,7 +42,8 @@ moldau_library(broker
         rpc/broker_produce.cc rpc/share_environment.cc rpc/served_transaction_stream.cc
         rpc/direct_produce_call.cc rpc/library_produce_call.cc
         shard/client_usage.cc shard/counters.cc shard/fetch_session.cc shard/topic_rules.cc shard/topic_waits.cc
-        shard/failing_partitions.cc shard/fair_worker.cc shard/long_tasks.cc shard/produce_stages.cc
+        shard/failing_partitions.cc shard/fair_worker.cc shard/listing_queue.cc shard/long_tasks.cc
+        shard/produce_stages.cc
     COLD
         access/access.cc access/file_stamps.cc access/issuer_keys.cc access/jwks_endpoint.cc access/keys.cc
         access/passwords.cc access/revocation_file.cc access/scram_users.cc access/tokens.cc
@@ -133,7 +134,7 @@ moldau_test(broker_test
         rpc/consumer_member_test.cc rpc/share_messages_test.cc rpc/share_sessions_test.cc
         shard/client_usage_test.cc shard/coalesced_request_test.cc shard/decision_cache_test.cc shard/departures_test.cc
         shard/failing_partitions_test.cc shard/produce_stages_test.cc
-        shard/fetch_session_test.cc shard/log_limiter_test.cc shard/topic_waits_test.cc
+        shard/fetch_session_test.cc shard/listing_queue_test.cc shard/log_limiter_test.cc shard/topic_waits_test.cc
     DEPS broker
     THREADS)
 

@@ -5,6 +5,7 @@
 #include "broker/handlers/gather.h"
 #include "broker/handlers/group_client.h"
 #include "broker/handlers/handlers.h"
+#include "broker/handlers/listing.h"
 #include "broker/handlers/share_state_calls.h"
 #include "broker/handlers/when_all.h"
 #include "common/kafka/messages/delete_groups.h"
@@ -54,16 +55,16 @@ PASS_ON(leave_group, leave, LeaveGroup)
 namespace {
 
 void list_own_groups(CallPtr call, kafka::ListGroupsRequest request,
-                     Reply<kafka::ListGroupsResponse> reply) {
+                     Reply<kafka::ListGroupsResponse> reply, ListingQueue::Permit permit) {
     constexpr auto to_see =
         kafka::right(ApiKey::list_groups, Operation::describe, ResourceType::group);
     auto& coordinators = call->services.groups;
     coordinators.list(
         call->local.shard, std::move(request),
         [call, to_see](const auto& group) { return is_authorized(*call, to_see, group.group_id); },
-        [call, reply = std::move(reply)](auto listing) mutable {
+        [call, reply = std::move(reply), permit = std::move(permit)](auto listing) mutable {
             const size_t rows = listing.size;
-            reply.build(*call, rows, [listing = std::move(listing)]() mutable {
+            reply.build(*call, rows, [listing = std::move(listing), permit]() mutable {
                 kafka::ListGroupsResponse response;
                 response.error_code = listing.error;
                 response.groups = std::move(listing).rows();
@@ -77,7 +78,8 @@ void list_own_groups(CallPtr call, kafka::ListGroupsRequest request,
 void list_groups(CallPtr call, kafka::ListGroupsRequest request,
                  Reply<kafka::ListGroupsResponse> reply) {
     using Response = kafka::ListGroupsResponse;
-    ask_all(std::move(call), std::move(request), std::move(reply), list_own_groups,
+    ask_all(std::move(call), std::move(request), std::move(reply),
+            list_in_turn<list_own_groups, kafka::ListGroupsRequest, Response>,
             [](Response& all, const Response& part) {
                 if (all.error_code == ErrorCode::none) all.error_code = part.error_code;
                 all.groups.insert(all.groups.end(), part.groups.begin(), part.groups.end());

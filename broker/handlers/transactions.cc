@@ -5,6 +5,7 @@
 #include "broker/handlers/denials.h"
 #include "broker/handlers/gather.h"
 #include "broker/handlers/handlers.h"
+#include "broker/handlers/listing.h"
 #include "broker/shard/fair_worker.h"
 #include "common/base/regex.h"
 #include "common/kafka/messages/describe_transactions.h"
@@ -62,26 +63,31 @@ void filter_off_shard(const Call& call, TransactionListing listing, std::string 
 }
 
 void list_local_transactions(CallPtr call, kafka::ListTransactionsRequest request,
-                             Reply<kafka::ListTransactionsResponse> reply) {
+                             Reply<kafka::ListTransactionsResponse> reply,
+                             ListingQueue::Permit permit) {
     const auto visible = [call](const transactions::ListedTransaction& one) {
         constexpr auto to_describe = kafka::right(ApiKey::list_transactions, Operation::describe,
                                                   ResourceType::transactional_id);
         return is_authorized(*call, to_describe, one.transactional_id);
     };
     auto respond = [call, unknown = transactions::unknown_states(request),
-                    reply = std::move(reply)](TransactionListing listing) mutable {
+                    reply = std::move(reply)](TransactionListing listing,
+                                              ListingQueue::Permit held = nullptr) mutable {
         const size_t rows = listing.size;
-        reply.build(*call, rows, [unknown, listing = std::move(listing)]() mutable {
-            kafka::ListTransactionsResponse response;
-            response.error_code = listing.error;
-            response.unknown_state_filters = std::move(unknown);
-            response.transaction_states = std::move(listing).rows();
-            return response;
-        });
+        reply.build(*call, rows,
+                    [unknown, listing = std::move(listing), held = std::move(held)]() mutable {
+                        kafka::ListTransactionsResponse response;
+                        response.error_code = listing.error;
+                        response.unknown_state_filters = std::move(unknown);
+                        response.transaction_states = std::move(listing).rows();
+                        return response;
+                    });
     };
     auto filter = [call, pattern = std::move(request.transactional_id_pattern).value_or(""),
-                   respond = std::move(respond)](TransactionListing listing) mutable {
-        if (pattern.empty()) return respond(std::move(listing));
+                   respond = std::move(respond),
+                   permit = std::move(permit)](TransactionListing listing) mutable {
+        if (pattern.empty()) return respond(std::move(listing), std::move(permit));
+        // A costly pattern must not hold up other listings. The worker's queue has its own bound.
         filter_off_shard(*call, std::move(listing), std::move(pattern), std::move(respond));
     };
     call->services.transactions.list(call->local.shard, std::move(request), visible,
@@ -109,7 +115,8 @@ void describe_local_transactions(CallPtr call, kafka::DescribeTransactionsReques
 void list_transactions(CallPtr call, kafka::ListTransactionsRequest request,
                        Reply<kafka::ListTransactionsResponse> reply) {
     using Response = kafka::ListTransactionsResponse;
-    ask_all(std::move(call), std::move(request), std::move(reply), list_local_transactions,
+    ask_all(std::move(call), std::move(request), std::move(reply),
+            list_in_turn<list_local_transactions, kafka::ListTransactionsRequest, Response>,
             [](Response& all, const Response& part) {
                 if (all.error_code == kafka::ErrorCode::none) all.error_code = part.error_code;
                 // the same from every broker

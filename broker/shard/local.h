@@ -14,6 +14,7 @@
 #include "broker/shard/failing_partitions.h"
 #include "broker/shard/fetch_session.h"
 #include "broker/shard/link_figures.h"
+#include "broker/shard/listing_queue.h"
 #include "broker/shard/log_limiter.h"
 #include "broker/shard/long_tasks.h"
 #include "broker/shard/topic_rules.h"
@@ -67,6 +68,7 @@ struct Local {
     CoalescedRequest newest_metadata;     // queries the controller's log position
     FetchSessions fetch_sessions;
     LongTasks long_tasks{shard};
+    ListingQueue listings{shard};
     absl::BitGen random;
     metrics::Counters counters;
     FailingPartitions failing_produces;
