@@ -1,6 +1,7 @@
 #include "broker/memory_limit.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 
 #include "common/config/bucket_options.h"
@@ -37,6 +38,17 @@ config::Configs defaults_for_memory_limit(uint64_t limit_bytes, const config::Co
             out.emplace(share.option, std::to_string(value));
     }
     return out;
+}
+
+std::optional<kafka::Degradation> memory_shortage(uint64_t used_bytes, uint64_t limit_bytes) {
+    constexpr uint64_t max_percent = 80;
+    if (limit_bytes == 0 || used_bytes <= limit_bytes / 100 * max_percent) return std::nullopt;
+    // The text is constant, because each change of it is reported and logged.
+    return kafka::Degradation{
+        .cause = kafka::Degradation::low_memory,
+        .directory = {},
+        .message = std::format("it uses over {} % of its memory limit of {} MiB", max_percent,
+                               limit_bytes >> 20)};
 }
 
 }  // namespace broker

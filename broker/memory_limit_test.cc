@@ -21,5 +21,12 @@ TEST(MemoryLimit, NeverRaisesADefaultNorChangesWhatIsSet) {
                      .contains("max.connections"));
 }
 
+TEST(MemoryLimit, ANodeNearItsLimitIsDegraded) {
+    EXPECT_EQ(memory_shortage(400 << 20, 512 << 20), std::nullopt);
+    EXPECT_EQ(memory_shortage(420 << 20, 0), std::nullopt);
+    EXPECT_EQ(memory_shortage(420 << 20, 512 << 20).value_or(kafka::Degradation()).message,
+              "it uses over 80 % of its memory limit of 512 MiB");
+}
+
 }  // namespace
 }  // namespace broker

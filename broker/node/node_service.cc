@@ -4,6 +4,7 @@
 #include "absl/random/random.h"
 #include "broker/console/console.h"
 #include "broker/membership/clean_stop.h"
+#include "broker/memory_limit.h"
 #include "broker/node/node_parts.h"
 #include "broker/replicas/assignments.h"
 #include "broker/replicas/cleaning.h"
@@ -14,6 +15,7 @@
 #include "common/io/descriptors.h"
 #include "common/io/host.h"
 #include "common/io/loopback.h"
+#include "common/io/process.h"
 #include "common/io/run_on.h"
 #include "spdlog/spdlog.h"
 
@@ -148,6 +150,8 @@ std::vector<kafka::Degradation> Node::Parts::collect_degradations() {
         out.push_back({.cause = kafka::Degradation::no_descriptors,
                        .directory = {},
                        .message = base::message(status)});
+    if (auto shortage = memory_shortage(io::anonymous_bytes(), settings.memory_limit_bytes))
+        out.push_back(*std::move(shortage));
     // A dedicated controller has no clients.
     if (auto full = connections ? connections->degradation(io::monotonic_clock()) : std::nullopt)
         out.push_back(*std::move(full));

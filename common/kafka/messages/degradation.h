@@ -17,6 +17,7 @@ struct Degradation {
     static constexpr const char* full_disk = "full_disk";
     static constexpr const char* no_descriptors = "no_descriptors";
     static constexpr const char* no_connections = "no_connections";
+    static constexpr const char* low_memory = "low_memory";
     static constexpr const char* shared_address = "shared_address";
     static constexpr const char* failing_produces = "failing_produces";
     static constexpr const char* failing_fetches = "failing_fetches";
