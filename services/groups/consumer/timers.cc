@@ -32,7 +32,9 @@ int32_t Group::next_interval_ms(Entry& entry, Now now) const {
     constexpr int64_t waited_per_interval = 8;
     auto& member = entry.second;
     const int64_t normal = membership().heartbeat_interval_ms;
-    if (!config_->short_heartbeat_intervals) return static_cast<int32_t>(normal);
+    // Kafka Streams waits two intervals for a missing source topic, and then stops.
+    const bool awaits_user = !problem().empty() && !awaits_topics(member);
+    if (!config_->short_heartbeat_intervals || awaits_user) return static_cast<int32_t>(normal);
     int64_t interval = normal;
     if (member.current.state == MemberState::unreleased || awaits_topics(member)) {
         member.waiting_since = std::min(member.waiting_since, now.instant);

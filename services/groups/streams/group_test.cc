@@ -132,6 +132,13 @@ TEST_F(StreamsGroupTest, TheLogSaysWhyAGroupIsNotReady) {
     EXPECT_EQ(events.back().reason, "Source topics t are missing.");
 }
 
+TEST_F(StreamsGroupTest, AMissingSourceTopicGetsTheWholeHeartbeatInterval) {
+    options().initial_rebalance_delay_ms = 500;
+    EXPECT_EQ(step(a).heartbeat_interval_ms, 500);
+    cluster.delete_topic("t");
+    EXPECT_EQ(step(a).heartbeat_interval_ms, options().membership.heartbeat_interval_ms);
+}
+
 TEST_F(StreamsGroupTest, EndpointsAreSentWhenTheyChangeButNotAfterAFailover) {
     settle({&a, &b});
     fail_over();

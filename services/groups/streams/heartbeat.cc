@@ -124,8 +124,8 @@ HeartbeatResult Group::heartbeat(const Request& request, const Caller& caller, T
 std::optional<std::string> Group::check_topology(const kafka::StreamsTopology& brought) const {
     if (!topology_ || brought.epoch < topology_->epoch || brought == *topology_)
         return std::nullopt;
-    return "Topology updates are not supported yet. Stop all instances, and delete the group or "
-           "use another application.id.";
+    return "Topology updates are not supported yet. To keep the group's offsets, stop all "
+           "instances, and run the new version once with group.protocol=classic.";
 }
 
 /// A member may still report a task whose topic has shrunk since. One in another epoch is fenced.
