@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "absl/strings/str_replace.h"
 #include "cli/cluster/partition_leaders.h"
 #include "common/base/contains.h"
 #include "services/link/secrets.h"
@@ -149,7 +150,7 @@ std::string labelled_lines(const std::string& label, const std::vector<std::stri
     constexpr size_t max_lines = 20;
     std::string out;
     for (size_t i = 0; i < std::min(lines.size(), max_lines); ++i)
-        out += label + " " + displayable(lines[i]) + "\n";
+        out += label + " " + displayable(absl::StrReplaceAll(lines[i], {{"\n", ". "}})) + "\n";
     if (lines.size() > max_lines)
         out += fmt::format("  and {} more, which -o json lists\n", lines.size() - max_lines);
     return out;

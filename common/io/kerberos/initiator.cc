@@ -79,10 +79,12 @@ class Initiator : public std::enable_shared_from_this<Initiator> {
     base::Result<Credentials> credentials() {
         const std::string failed = "can't log in to Kerberos" +
                                    (login_.principal.empty() ? "" : " as " + login_.principal);
-        ASSIGN_OR_RETURN(const auto store, credential_store());
-        auto acquired = acquire(login_.principal, GSS_C_INITIATE, store);
-        if (acquired.ok() && login_.keytab.empty() && has_expired(*acquired))
-            acquired = absl::UnauthenticatedError("the ticket has expired");
+        auto acquired = unexpired_credentials();
+        // The library keeps an expired ticket, and does not say why it could not renew it.
+        if (absl::IsOutOfRange(acquired.status()) && cache_) {
+            cache_.reset();
+            acquired = unexpired_credentials();
+        }
         if (acquired.ok()) return acquired;
         return explained(failed, missing_key().value_or(acquired.status()),
                          login_.keytab.empty()
@@ -98,6 +100,13 @@ class Initiator : public std::enable_shared_from_this<Initiator> {
     }
 
   private:
+    base::Result<Credentials> unexpired_credentials() {
+        ASSIGN_OR_RETURN(const auto store, credential_store());
+        ASSIGN_OR_RETURN(Credentials acquired, acquire(login_.principal, GSS_C_INITIATE, store));
+        if (has_expired(acquired)) return absl::OutOfRangeError("the ticket has expired");
+        return acquired;
+    }
+
     /// In this case the library only says that it has found no ticket cache.
     std::optional<base::Status> missing_key() const {
         if (login_.keytab.empty() || login_.principal.empty()) return std::nullopt;

@@ -75,6 +75,14 @@ def test_a_link_survives_new_keys_on_both_sides(kdc, source, destination):
     wait_for_end(destination, "rekeyed", 2)
 
 
+def test_a_link_names_its_old_keytab_once_its_ticket_has_expired(kdc, source, destination):
+    kdc.add("outdated", "-maxlife", f"{TICKET_SECONDS}s")
+    start_link(kdc, source, destination, "outdated")
+    kdc.new_key("outdated")
+    wait_until(lambda: "The keytab must have the principal's current key" in str(link_status(destination, "outdated")),
+               "the status names the old keytab")
+
+
 def test_a_silent_kdc_delays_only_the_link(kdc, source, destination):
     kdc.add("waiting")
     start_link(kdc, source, destination, "waiting")
