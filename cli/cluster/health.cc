@@ -277,8 +277,9 @@ std::string Health::line(bool colour) const {
            " brokers  ";
     out += controller ? "controller b" + std::to_string(*controller) : "no controller";
     if (epoch) out += "  epoch " + std::to_string(*epoch);
-    out += "  offline " + std::to_string(leaderless.size()) + "  under-min-isr " +
-           std::to_string(under_min_isr) + "  under-replicated " + std::to_string(under_replicated);
+    const auto count = [this](size_t n) { return unread.empty() ? std::to_string(n) : "?"; };
+    out += "  offline " + count(leaderless.size()) + "  under-min-isr " + count(under_min_isr) +
+           "  under-replicated " + count(under_replicated);
     if (!cordoned.empty()) out += "  cordoned " + joined(cordoned);
     if (!leaving.empty()) out += "  leaving " + joined(leaving);
     if (!left.empty()) out += "  left " + joined(left);

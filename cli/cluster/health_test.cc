@@ -153,6 +153,7 @@ TEST_F(HealthTest, TopicsThatCanNotBeReadAreNotTakenForNone) {
     const Health h = health_of(survey, base::unavailable("it closed the connection"), {});
     EXPECT_EQ(h.state(), State::degraded);
     EXPECT_THAT(h.problems(), ElementsAre("the topics can't be read: it closed the connection"));
+    EXPECT_THAT(h.line(false), testing::EndsWith("offline ?  under-min-isr ?  under-replicated ?"));
 }
 
 TEST_F(HealthTest, DegradedNodesAreNamedWithTheirCause) {

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "common/config/pseudo_options.h"
+#include "common/config/tenant_options.h"
 
 namespace cli {
 namespace {
@@ -331,11 +332,18 @@ bool applies_to_topics(const std::string& option) {
            option.starts_with("compression.") || option == "message.max.bytes";
 }
 
+/// Whether the option names a client's user, or limits or configures what a client creates.
+bool applies_to_clients(const std::string& option) {
+    return option.ends_with("principal.to.local.rules") ||
+           option.ends_with("principal.mapping.rules") || option.starts_with("group.streams.") ||
+           config::is_tenant_option(option);
+}
+
 void check_options(Review& review) {
     std::map<std::string, std::map<std::string, std::vector<int32_t>>> brokers_by_option_and_value;
     for (const CheckedBroker* broker : review.brokers())
         for (const auto& [name, option] : *broker->options)
-            if (applies_to_topics(name))
+            if (applies_to_topics(name) || applies_to_clients(name))
                 brokers_by_option_and_value[name][option.value].push_back(broker->id);
     for (const auto& [name, by_value] : brokers_by_option_and_value) {
         if (by_value.size() == 1) continue;
@@ -344,8 +352,7 @@ void check_options(Review& review) {
             absl::StrAppend(&text, " '", value, "' on ", base::numbered("broker", ids), ";");
         text.pop_back();
         review.add(Outcome::warn, text,
-                   "Give all brokers the same value, or a topic may change its behaviour with its "
-                   "leader.");
+                   "Give all brokers the same value, or a failover may change what clients see.");
     }
 }
 
@@ -378,7 +385,7 @@ constexpr auto checklist = std::to_array<ChecklistItem>({
     {"replication", "topics have three replicas, and can spare one", check_replication},
     {"durability", "no topic has write.caching or unclean elections", check_durability},
     {"retention", "topics have a chosen retention, and can be undeleted", check_retention},
-    {"options", "the brokers treat topics alike", check_options},
+    {"options", "the brokers treat topics and clients alike", check_options},
     {"limits", "disks, memory and open files suffice, and clients are limited", check_limits},
     {"clocks", "the nodes' clocks agree", check_clocks},
     {"security", "the brokers' ports need TLS and a log-in", check_security},

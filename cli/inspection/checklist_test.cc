@@ -146,6 +146,14 @@ TEST_F(ChecklistTest, NamesABrokerThatIsDrainedOrTreatsTopicsDifferently) {
             "warn options: message.max.bytes differs: '10' on broker 1; '1000' on brokers 0,2"));
 }
 
+TEST_F(ChecklistTest, BrokersThatNameUsersDifferentlyAreNamed) {
+    set_option(*broker(0).options, "sasl.kerberos.principal.to.local.rules", "DEFAULT");
+    set_option(*broker(1).options, "sasl.kerberos.principal.to.local.rules", "RULE:[1:$1]/U");
+    EXPECT_THAT(
+        remarks(),
+        ElementsAre(StartsWith("warn options: sasl.kerberos.principal.to.local.rules differs")));
+}
+
 TEST_F(ChecklistTest, UnsafeDefaultsFailBeforeThereIsATopic) {
     cluster.topics->clear();
     set_option(*broker(0).options, "offsets.topic.replication.factor", "1");
