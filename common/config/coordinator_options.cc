@@ -20,7 +20,8 @@ std::vector<base::Option> coordinator_options() {
         int32("offset.metadata.max.bytes", 4096, "Largest metadata text of a committed offset.")
             .at_least(0),
         int32("offsets.retention.minutes", 10'080,
-              "Committed offsets of a group are kept for this long after its last member left.")
+              "Committed offsets that no member needs are kept for this long: in a classic group "
+              "after its last member left, and in other groups after their commit.")
             .at_least(1),
         int64("offsets.retention.check.interval.ms", 600'000,
               "Interval between checks for expired offsets.")
