@@ -111,6 +111,9 @@ rocksdb::Options options(rocksdb::WalFilter& filter) {
     options.memtable_whole_key_filtering = true;
     // Otherwise each scan of a new log would read the next row, which may be megabytes of metadata.
     table.index_type = rocksdb::BlockBasedTableOptions::kBinarySearchWithFirstKey;
+    // For that, a large row must begin a block, and the index must have each block's exact end.
+    table.block_size_deviation = 99;
+    table.index_shortening = rocksdb::BlockBasedTableOptions::IndexShorteningMode::kNoShortening;
     options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
     return options;
 }

@@ -124,6 +124,19 @@ TEST_F(RocksStoreTest, AScanDoesNotReadTheLargeRowAfterItsPrefix) {
     EXPECT_GT(rocksdb::get_perf_context()->block_read_byte, 1u << 20);
 }
 
+TEST_F(RocksStoreTest, AScanDoesNotReadTheLargeRowsAroundItsPrefix) {
+    WriteBatch batch;
+    batch.put("broker/clock", "1799429688596");
+    for (const char* name : {"m/a", "z/a"}) batch.put(name, std::string(1 << 20, 'x'));
+    ASSERT_TRUE(open_rocks_store(directory_).value()->write(batch, Durability::synced).ok());
+    const auto store = open_rocks_store(directory_).value();
+    rocksdb::SetPerfLevel(rocksdb::PerfLevel::kEnableCount);
+    rocksdb::get_perf_context()->Reset();
+    for (const char* prefix : {"c/", "m/b"})
+        ASSERT_TRUE(store->scan(prefix, [](auto, auto) { return true; }).ok());
+    EXPECT_LT(rocksdb::get_perf_context()->block_read_byte, 4096U);
+}
+
 TEST_F(RocksStoreTest, OpensOnce) {
     auto store = open_rocks_store(directory_);
     ASSERT_TRUE(store.ok());
