@@ -1,3 +1,5 @@
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -130,10 +132,22 @@ base::Result<std::vector<tcp::endpoint>> resolve(const std::string& host, uint16
     return endpoints;
 }
 
+namespace {
+
+/// The kernel would queue megabytes for each client that does not read, and charge them to the
+/// container. Bytes in flight are not limited, so a distant client is no slower.
+void limit_unsent_bytes(int socket) {
+    constexpr int max_unsent_bytes = 128 << 10;
+    set_socket_option(socket, IPPROTO_TCP, TCP_NOTSENT_LOWAT, max_unsent_bytes);
+}
+
+}  // namespace
+
 base::Result<std::unique_ptr<Listener>> Listener::start(Shards& shards, const std::string& host,
                                                         uint16_t port, Accept accept) {
     return listen(shards, host, port,
                   [accept = std::move(accept)](Shard& shard, Descriptor socket) {
+                      limit_unsent_bytes(socket.get());
                       if (auto stream = adopt(shard, std::move(socket)); stream.ok())
                           accept(*std::move(stream));
                   });
