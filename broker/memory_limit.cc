@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <format>
 #include <string>
+#include <utility>
 
 #include "common/config/bucket_options.h"
 #include "common/config/view.h"
@@ -15,6 +16,8 @@ struct MemoryShare {
     const char* option;
     uint64_t divisor;  // of the limit
     uint64_t minimum;
+
+    uint64_t of(uint64_t limit_bytes) const { return std::max(limit_bytes / divisor, minimum); }
 };
 
 /// Together they take about 70 % of the limit. The rest is for partitions, groups and the page
@@ -33,10 +36,21 @@ config::Configs defaults_for_memory_limit(uint64_t limit_bytes, const config::Co
     config::Configs out;
     for (const MemoryShare& share : memory_shares) {
         if (view.broker_set(share.option)) continue;
-        const uint64_t value = std::max(limit_bytes / share.divisor, share.minimum);
+        const uint64_t value = share.of(limit_bytes);
         if (value < static_cast<uint64_t>(view.broker_int(share.option)))
             out.emplace(share.option, std::to_string(value));
     }
+    return out;
+}
+
+std::vector<std::string> options_beyond_memory_limit(uint64_t limit_bytes,
+                                                     const config::Configs& configured) {
+    const config::ConfigView view(configured);
+    std::vector<std::string> out;
+    for (const MemoryShare& share : memory_shares)
+        if (view.broker_set(share.option) &&
+            std::cmp_greater(view.broker_int(share.option), 4 * share.of(limit_bytes)))
+            out.emplace_back(share.option);
     return out;
 }
 

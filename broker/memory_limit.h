@@ -1,6 +1,8 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "common/config/dynamic_configs.h"
 #include "common/kafka/messages/degradation.h"
@@ -10,6 +12,10 @@ namespace broker {
 /// The values that a node with this memory limit uses for the options that size its memory. Only
 /// those are returned that `configured` lacks, and whose defaults are too large for the limit.
 config::Configs defaults_for_memory_limit(uint64_t limit_bytes, const config::Configs& configured);
+
+/// Returns the options that are set to over four times what the limit would give them.
+std::vector<std::string> options_beyond_memory_limit(uint64_t limit_bytes,
+                                                     const config::Configs& configured);
 
 /// Reports a node whose heap nears its limit, which is 0 if it has none. What clients make it store
 /// for them, such as replicas, groups and producer ids, is in no share.

@@ -21,6 +21,13 @@ TEST(MemoryLimit, NeverRaisesADefaultNorChangesWhatIsSet) {
                      .contains("max.connections"));
 }
 
+TEST(MemoryLimit, NamesTheOptionsThatAreFarTooLarge) {
+    const config::Configs configured{{"queued.max.request.bytes", "2147483648"},
+                                     {"max.connections", "4000"}};
+    EXPECT_EQ(options_beyond_memory_limit(512 << 20, configured),
+              std::vector<std::string>{"queued.max.request.bytes"});
+}
+
 TEST(MemoryLimit, ANodeNearItsLimitIsDegraded) {
     EXPECT_EQ(memory_shortage(400 << 20, 512 << 20), std::nullopt);
     EXPECT_EQ(memory_shortage(420 << 20, 0), std::nullopt);

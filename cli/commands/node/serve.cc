@@ -145,6 +145,12 @@ broker::Settings settings_within_memory_limit(const config::ServerProperties& pr
         spdlog::info("{}={}, to fit the memory limit of {} MiB", option, value, *limit >> 20);
     broker::Settings settings = broker::settings_from(properties, std::move(defaults));
     settings.memory_limit_bytes = *limit;
+    for (const std::string& option :
+         broker::options_beyond_memory_limit(*limit, properties.configs()))
+        spdlog::warn(
+            "{} is too large for the memory limit of {} MiB, so clients can get this node killed. "
+            "Remove it, or raise the limit",
+            option, *limit >> 20);
     return settings;
 }
 
