@@ -124,6 +124,18 @@ TEST_F(SocketTest, WaitsForASlowReaderWithoutHoldingUpTheOthers) {
     EXPECT_TRUE(written->wait().ok());
 }
 
+TEST_F(SocketTest, TheKernelQueuesLittleForAClientThatDoesNotRead) {
+    listen_and_keep(1);
+    const std::string contents = random_text(1'000'000, 1);
+    Client idle(listener_->port());
+    Stream& stream = next_stream();
+    const auto written = write(stream, {slice(contents)});
+    for (int turn = 0; turn < 10; ++turn) on(stream, [] {});
+    EXPECT_EQ(written->calls, 0);
+    EXPECT_TRUE(idle.receive(contents.size()) == contents);
+    EXPECT_TRUE(written->wait().ok());
+}
+
 TEST_F(SocketTest, APeerThatResetsEndsTheWriteAndTheRead) {
     std::string contents = random_text(30'000'000, 1);
     auto on_disk = file(*posix_, "f", contents);
