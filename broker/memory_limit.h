@@ -17,8 +17,8 @@ config::Configs defaults_for_memory_limit(uint64_t limit_bytes, const config::Co
 std::vector<std::string> options_beyond_memory_limit(uint64_t limit_bytes,
                                                      const config::Configs& configured);
 
-/// Reports a node whose heap nears its limit, which is 0 if it has none. What clients make it store
-/// for them, such as replicas, groups and producer ids, is in no share.
+/// Reports a node whose heap nears its limit, which is 0 if it has none. Replicas, groups and
+/// producer ids are in no share, so nothing else bounds them.
 std::optional<kafka::Degradation> memory_shortage(uint64_t used_bytes, uint64_t limit_bytes);
 
 }  // namespace broker
