@@ -318,7 +318,7 @@ class SharedJournalSim {
         base::Bytes expected;
         for (const auto& batch : entry.batches)
             expected.insert(expected.end(), batch.begin(), batch.end());
-        const auto read = entry.log->read(0, entry.log->end(), 1u << 30, true);
+        const auto read = read_across_segments(*entry.log, 0, entry.log->end(), 1u << 30, true);
         if (!read.ok() || !base::equal(content(*read), expected))
             fail("log " + std::to_string(i) + " has other records");
     }

@@ -511,7 +511,7 @@ bool LogSim::accept_skipped() {
 }
 
 std::string LogSim::read_all() {
-    const auto read = log_->read(log_->start(), log_->end(), 1u << 30, true);
+    const auto read = read_across_segments(*log_, log_->start(), log_->end(), 1u << 30, true);
     if (!read.ok()) return "read: " + base::message(read.status());
     base::Offset next = 0;
     const auto expected = model_.expected_read(model_.start, model_.end(), 1u << 30, true, next);
