@@ -13,6 +13,7 @@
 #include "storage/journal/testing.h"
 #include "storage/log_fixture.h"
 #include "storage/open_files_fixture.h"
+#include "storage/read_fixture.h"
 
 namespace storage {
 namespace {
@@ -153,7 +154,7 @@ class LogMoveTest : public LogTest {
     /// The last value of each key.
     std::map<std::string, int> table() {
         std::map<std::string, int> out;
-        const auto read = log->read(log->start(), log->end(), 1 << 20, true);
+        const auto read = read_across_segments(*log, log->start(), log->end(), 1 << 20, true);
         EXPECT_TRUE(read.ok()) << read.status();
         for (const auto& slice : read.ok() ? read->slices : std::vector<FileSlice>()) {
             base::Bytes bytes(slice.size);

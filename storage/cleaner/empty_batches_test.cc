@@ -26,7 +26,7 @@ class EmptyBatchesTest : public PassTest {
         ASSERT_EQ(content(), "0:a=1 5:b=1 7:c=1 8:d=1 10:x=1 11:e=1 ");
     }
     LogRead filtered(base::Offset from, base::Offset limit) const {
-        auto read = log->read(from, limit, 1 << 20, true).value();
+        auto read = read_across_segments(*log, from, limit, 1 << 20, true).value();
         if (read.may_have_empty_batches) drop_empty_batches(read);
         return read;
     }

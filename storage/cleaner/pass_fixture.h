@@ -9,6 +9,7 @@
 #include "common/kafka/records/records.h"
 #include "storage/cleaner/batches.h"
 #include "storage/cleaner/cleanable_log.h"
+#include "storage/read_fixture.h"
 #include "storage/scrub.h"
 #include "storage/store/memory_store.h"
 
@@ -71,7 +72,7 @@ class PassTest : public testing::Test {
     base::Bytes bytes_from(base::Offset from) const { return bytes_of(*log, from, log->end()); }
     static base::Bytes bytes_of(const PartitionLog& log, base::Offset from, base::Offset to) {
         base::Bytes all;
-        const auto read = log.read(from, to, 1 << 20, true);
+        const auto read = read_across_segments(log, from, to, 1 << 20, true);
         EXPECT_TRUE(read.ok()) << read.status();
         for (const auto& slice : read->slices) {
             base::Bytes part(slice.size);

@@ -13,6 +13,7 @@
 #include "storage/lineage.h"
 #include "storage/log.h"
 #include "storage/open_files_fixture.h"
+#include "storage/read_fixture.h"
 #include "storage/store/memory_store.h"
 
 namespace storage {
@@ -81,9 +82,6 @@ inline constexpr base::ProducerId first_transactional{4};
 
 /// The bytes of a read; nothing if they can't be had.
 base::Bytes content(const LogRead&);
-/// Like Log::read(), but goes on where a read has ended because it has so many segments.
-base::Result<LogRead> read_across_segments(const Log&, base::Offset from, base::Offset limit,
-                                           uint32_t max_bytes, bool at_least_one);
 
 /// Journal::Place::on_loss after a failed write, which can stop within a sector, as no crash does.
 base::Status accept_torn_frame(const std::string& why);
