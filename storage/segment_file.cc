@@ -5,6 +5,7 @@
 
 #include "storage/log_move.h"
 #include "storage/open_files.h"
+#include "storage/segment.h"
 
 namespace storage {
 

@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "absl/strings/str_cat.h"
 #include "cli/client/properties.h"
 #include "common/base/text_file.h"
 #include "common/config/server_properties.h"
@@ -31,7 +32,7 @@ base::Result<ClientProperties> read_client_properties(const std::string& file) {
     for (const auto& [key, value, line] : *properties) {
         // Without the key that was meant, the command would log in with the environment's.
         if (key.starts_with("sasl.aws.") && !kafka_client::is_client_option(key))
-            return base::invalid(file + ": there is no option " + key);
+            return base::invalid(absl::StrCat(file, ": there is no option ", key));
         out[key] = base::trimmed(value);
     }
     return out;
