@@ -100,7 +100,6 @@ std::vector<Option> idle_streams_group_options() {
         list("streams.rack.aware.assignment.tags", "", doc)
             .without_effect("standby tasks are not placed by tags"),
         string("streams.assignor.name", std::nullopt, doc)
-            .one_of({"sticky"})
             .without_effect("sticky is the only assignor"),
     };
 }
