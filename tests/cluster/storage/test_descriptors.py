@@ -1,5 +1,6 @@
 """A broker under a low limit of open files: what finds no descriptor is refused, and goes on later."""
 
+import contextlib
 import pathlib
 import resource
 
@@ -50,18 +51,30 @@ def test_more_segments_than_descriptors(cluster):
     assert "too many files" not in cluster.log() and "is offline" not in cluster.log()
 
 
-def test_too_few_descriptors(cluster):
+def test_idle_segments_give_up_their_descriptors(cluster):
     cluster.start(under=under(LIMIT, 2 * LIMIT))
     pid = cluster.broker()["pid"]
     cluster("topic", "create", "t", "--partitions", PARTITIONS)
     lowered = open_files(pid) + 40
     set_soft(pid, lowered)
-    taken = next(p for p in range(PARTITIONS) if not produce(cluster, p))
-    assert 10 < taken < 40
+    assert all(produce(cluster, p) for p in range(PARTITIONS))
     assert open_files(pid) < lowered - lowered // 16
     assert produce(cluster, 0)
+    assert len(cluster.consume("t")) == PARTITIONS + 1
+
+
+def test_too_few_descriptors(cluster):
+    cluster.start(under=under(LIMIT, 2 * LIMIT))
+    pid = cluster.broker()["pid"]
+    cluster("topic", "create", "t", "--partitions", PARTITIONS)
+    with contextlib.ExitStack() as connections:
+        for _ in range(30):
+            client = connections.enter_context(cluster.connect())
+            assert calls.metadata(client, "t") == [0]
+        set_soft(pid, open_files(pid) * 16 // 15)  # files leave an eighth free
+        assert calls.produce(client, "t", batch(b"refused"), 0)[0] != 0
     assert "too many files and connections are open" in cluster.log()
     set_soft(pid, 2 * LIMIT)
-    wait_until(lambda: produce(cluster, PARTITIONS - 1), "it takes records again")
+    wait_until(lambda: produce(cluster, 0), "it takes records again")
     assert "stops" not in cluster.log() and "is read-only until" not in cluster.log()
-    assert len(cluster.consume("t")) == taken + 2
+    assert len(cluster.consume("t")) == 1
