@@ -350,7 +350,8 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {.name = "rule-patterns",
      .what = "The rules that turn a certificate or a Kerberos principal into a user's name have "
              "RE2's syntax. A node does not start with lookaround, backreferences, possessive "
-             "quantifiers, Java's own classes, or a Kerberos rule that refers to a group by name",
+             "quantifiers, or a Kerberos rule that refers to a group by name or combines classes. "
+             "In a rule for certificates, && and [ inside a class are plain characters",
      .why = "A client's name can't make a match take exponential time",
      .test = "common/security/identity/kerberos_rules_test.cc::"
              "RejectsClassesThatJavaReadsDifferently"},

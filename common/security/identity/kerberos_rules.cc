@@ -5,9 +5,31 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "common/base/regex_syntax.h"
 
 namespace identity {
 namespace {
+
+/// Java reads these as an intersection or a union of classes, and RE2 as more characters.
+bool combines_classes(const base::regex_syntax::Token& token) {
+    if (!token.text.starts_with('[')) return false;
+    for (std::string_view rest = token.text.substr(1); !rest.empty();) {
+        if (rest.starts_with("&&") || (rest.starts_with('[') && !rest.starts_with("[:")))
+            return true;
+        rest.remove_prefix(rest.starts_with('\\') && rest.size() > 1 ? 2 : 1);
+    }
+    return false;
+}
+
+/// Fails if the pattern has another meaning in Java. Rules for certificates are not checked this
+/// way, because nodes that already have such a rule must still start.
+base::Result<base::Regex> compile_as_java(std::string_view pattern) {
+    if (std::ranges::any_of(base::regex_syntax::tokenize(pattern, {}).list, combines_classes))
+        return base::invalid(
+            "a class with && or [ would match other names than in Java, as regular expressions "
+            "are RE2's; list its characters");
+    return compile_rule_pattern(pattern);
+}
 
 bool take_prefix(std::string_view& text, std::string_view prefix) {
     if (!text.starts_with(prefix)) return false;
@@ -87,11 +109,11 @@ base::Result<KerberosRules::Rule> KerberosRules::parse_rule(std::string_view tex
         return base::invalid(absl::StrCat("its format may use only $0 to $", rule.components));
     if (take_prefix(text, "(")) {
         ASSIGN_OR_RETURN(const std::string pattern, take_through(text, ')'));
-        ASSIGN_OR_RETURN(rule.pattern, compile_rule_pattern(pattern));
+        ASSIGN_OR_RETURN(rule.pattern, compile_as_java(pattern));
     }
     if (take_prefix(text, "s/")) {
         ASSIGN_OR_RETURN(const std::string from, take_through(text, '/'));
-        ASSIGN_OR_RETURN(rule.from, compile_rule_pattern(from));
+        ASSIGN_OR_RETURN(rule.from, compile_as_java(from));
         ASSIGN_OR_RETURN(rule.to, take_through(text, '/'));
         if (!refers_to_groups_only(rule.to, 10))
             return base::invalid("its replacement must refer to groups by number, as in $1");

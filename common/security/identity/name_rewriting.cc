@@ -1,35 +1,14 @@
 #include "common/security/identity/name_rewriting.h"
 
-#include <algorithm>
 #include <clocale>
 #include <cstdlib>
 #include <cwctype>
 
 #include "absl/strings/ascii.h"
-#include "common/base/regex_syntax.h"
 
 namespace identity {
 
-namespace {
-
-/// Java reads these as an intersection or a union of classes, and RE2 as more characters.
-bool combines_classes(const base::regex_syntax::Token& token) {
-    if (!token.text.starts_with('[')) return false;
-    for (std::string_view rest = token.text.substr(1); !rest.empty();) {
-        if (rest.starts_with("&&") || (rest.starts_with('[') && !rest.starts_with("[:")))
-            return true;
-        rest.remove_prefix(rest.starts_with('\\') && rest.size() > 1 ? 2 : 1);
-    }
-    return false;
-}
-
-}  // namespace
-
 base::Result<base::Regex> compile_rule_pattern(std::string_view pattern) {
-    if (std::ranges::any_of(base::regex_syntax::tokenize(pattern, {}).list, combines_classes))
-        return base::invalid(
-            "a class with && or [ would match other names than in Java, as regular expressions "
-            "are RE2's; list its characters");
     auto compiled = base::Regex::compile(pattern, {.captures = true});
     if (compiled.ok()) return compiled;
     return base::invalid(base::message(compiled.status()) +

@@ -10,7 +10,7 @@
 /// The parts that the mapping rules for certificates and for Kerberos principals have in common.
 namespace identity {
 
-/// Compiles a regular expression with its groups. Fails if it has another meaning in Java.
+/// Compiles a regular expression with its groups.
 base::Result<base::Regex> compile_rule_pattern(std::string_view pattern);
 
 /// Replaces $0, $1, … by the groups. A backslash escapes the next character. A reference to a group

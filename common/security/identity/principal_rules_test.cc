@@ -48,6 +48,11 @@ TEST(PrincipalRulesTest, ReplacementsHaveGroupsAndLiterals) {
     EXPECT_EQ(mapped("RULE:a/B\xff/L", "a"), "b\xff") << "not UTF-8";
 }
 
+TEST(PrincipalRulesTest, BracketsAndAmpersandsInAClassAreCharacters) {
+    EXPECT_EQ(mapped("RULE:CN=([a-z[]+)/$1/", "CN=a[b"), "a[b");
+    EXPECT_EQ(mapped("RULE:CN=([a-z&&]+)/$1/", "CN=r&d"), "r&d");
+}
+
 TEST(PrincipalRulesTest, ErrorsNameTheInvalidRule) {
     EXPECT_THAT(mapped("DEFAULT, default", ""), HasSubstr("rule 2, default: neither DEFAULT"));
     EXPECT_THAT(mapped("RULE:a/b", ""), HasSubstr("rule 1, RULE:a/b: a slash is missing"));
