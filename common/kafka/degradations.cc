@@ -49,8 +49,7 @@ constexpr auto all_degradation_kinds = std::to_array<DegradationKind>({
                "Otherwise raise max.connections, and the node's memory with it."},
     {.cause = Degradation::low_memory,
      .remedy = "Raise the node's memory limit before the kernel kills it, as a start needs no "
-               "less. Then look "
-               "for too many replicas, groups, or producers that write only once."},
+               "less. Then look for too many replicas, groups, or producers that write only once."},
     {.cause = Degradation::shared_address,
      .remedy = "Give each broker an address of its own in advertised.listeners, or set "
                "single.endpoint=true if they are behind one load balancer."},
