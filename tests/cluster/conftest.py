@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.harness.local import Cluster
+from tests.harness.local import KEEP_DELETED_TOPICS, Cluster
 from tests.harness.usage import forget_peak, memory_bytes
 from tests.support import calls, wire
 
@@ -31,7 +31,7 @@ def three(request, tmp_path):
 def running(tmp_path_factory):
     """A running cluster that the tests of one file share."""
     cluster = Cluster(tmp_path_factory.mktemp("running") / "cluster")
-    cluster.start()
+    cluster.start(f"--set={KEEP_DELETED_TOPICS}")
     yield cluster
     cluster.close()
 

@@ -5,7 +5,7 @@ import os
 import pytest
 
 from tests.deploy.manifests import from_registry, objects, output, render
-from tests.harness.local import Cluster
+from tests.harness.local import KEEP_DELETED_TOPICS, Cluster
 from tests.programs import java
 from tests.support.login import Login
 
@@ -18,7 +18,7 @@ def cluster(tmp_path_factory):
     from_registry(java.install)
     cluster = Cluster(tmp_path_factory.mktemp("strimzi") / "cluster", secure=True)
     try:
-        cluster.start()
+        cluster.start(f"--set={KEEP_DELETED_TOPICS}")
         yield cluster
     finally:
         cluster.close()

@@ -11,6 +11,9 @@ from tests.harness.waiting import TIMEOUT_SECONDS
 from tests.support import wire
 from tests.support.login import Login
 
+# A test that counts on a deleted topic needs this option, because the machine's own disk may be nearly full.
+KEEP_DELETED_TOPICS = "deleted.topic.min.free.percent=0"
+
 
 class Cluster:
     """A local cluster in a directory of its own. Keyword arguments in `how` are those of command.moldau()."""

@@ -12,6 +12,8 @@ OPTIONS = {
     "schema.registry.listener": "https://127.0.0.1:0",
     "balancer.settle.ms": 1000,
     "backup.interval.ms": 20_000,
+    # The machine's own disk may be nearly full.
+    "deleted.topic.min.free.percent": 0,
     # With the defaults of the others, the cluster would take days to reach its steady size.
     "backup.retention.ms": 120_000,
     "deleted.topic.retention.ms": 20_000,

@@ -2,12 +2,13 @@
 
 import base64
 
+from tests.harness.local import KEEP_DELETED_TOPICS
 from tests.harness.waiting import wait_until
 from tests.support.web import Metrics
 from tests.support.wire import Body
 
 EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL, LATEST_TIERED = -2, -3, -4, -5
-QUICK = ["log.retention.check.interval.ms=500", "log.segment.delete.delay.ms=0", "deleted.topic.min.free.percent=0"]
+QUICK = ["log.retention.check.interval.ms=500", "log.segment.delete.delay.ms=0", KEEP_DELETED_TOPICS]
 TIERED = ["remote.storage.enable=true", "local.retention.bytes=1", "retention.ms=-1", "segment.bytes=20000"]
 
 

@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from tests.harness.command import ERROR, UNMET, USAGE, CommandResult, moldau
-from tests.harness.local import Cluster
+from tests.harness.local import KEEP_DELETED_TOPICS, Cluster
 from tests.support.schema_registry import avro_record, registry_of
 
 SHOP = """
@@ -38,7 +38,7 @@ schemas:
 @pytest.fixture(scope="module")
 def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     with contextlib.closing(Cluster(tmp_path_factory.mktemp("secured") / "cluster", secure=True)) as cluster:
-        cluster.start("--set=deleted.topic.min.free.percent=0")  # the machine's own disk may be nearly full
+        cluster.start(f"--set={KEEP_DELETED_TOPICS}")
         yield cluster
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.harness.command import ERROR, OK, CommandResult, moldau
-from tests.harness.local import Cluster
+from tests.harness.local import KEEP_DELETED_TOPICS, Cluster
 from tests.harness.nodes import ALL, Moldau, healthy
 from tests.harness.paths import BINARY
 from tests.harness.ports import free_port
@@ -72,7 +72,7 @@ class Site(Moldau):
 @pytest.fixture
 def unstarted(tmp_path: pathlib.Path) -> Iterator[Site]:
     with Site(BINARY, tmp_path / "site", free_port(3)) as nodes:
-        nodes.make()
+        nodes.make(f"{KEEP_DELETED_TOPICS}\n")
         yield nodes
 
 

@@ -14,7 +14,7 @@ import pytest
 
 from tests.cluster.grpc import test_grpc
 from tests.harness.command import ERROR, UNMET, USAGE, environment, moldau
-from tests.harness.local import Cluster
+from tests.harness.local import KEEP_DELETED_TOPICS, Cluster
 from tests.harness.paths import BINARY
 from tests.harness.ports import controller_port
 from tests.harness.waiting import TIMEOUT_SECONDS, wait_until
@@ -32,7 +32,7 @@ Record = dict[str, Any]
 @pytest.fixture(scope="module")
 def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     cluster = Cluster(tmp_path_factory.mktemp("secured") / "cluster", secure=True)
-    cluster.start()
+    cluster.start(f"--set={KEEP_DELETED_TOPICS}")
     cluster("topic", "create", "first")
     recorded(cluster, 1, "--resource", "first")
     yield cluster

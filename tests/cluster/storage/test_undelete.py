@@ -10,7 +10,7 @@ from confluent_kafka import Producer
 
 from tests.cluster.lab import power_loss
 from tests.harness.command import ERROR, TIMEOUT
-from tests.harness.local import Cluster
+from tests.harness.local import KEEP_DELETED_TOPICS, Cluster
 from tests.harness.paths import BINARY
 from tests.harness.seed import SEED
 from tests.harness.waiting import wait_until
@@ -19,8 +19,7 @@ from tests.support.cluster_state import ALL, kill_until_fenced, wait_until_healt
 from tests.support.share_group import Group
 
 SHIM = pathlib.Path(BINARY).resolve().parent / "libmoldau_disk_shim.so"
-# The machine's own disk may be nearly full.
-ANY_DISK = "--set=deleted.topic.min.free.percent=0"
+ANY_DISK = f"--set={KEEP_DELETED_TOPICS}"
 VALUES = [f"value-{n}" for n in range(300)]
 
 
