@@ -151,7 +151,9 @@ def main() -> int:
     device = os.open("/dev/net/tun", os.O_RDWR)
     fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH", DEVICE.encode(), IFF_TUN_WITHOUT_HEADER))
     subprocess.run(["sh", "-c", SET_UP], check=True)
-    multiprocessing.Process(target=reflect, args=(device, options.round_trip_ms / 2000), daemon=True).start()
+    # Only a forked process inherits the device.
+    forking = multiprocessing.get_context("fork")
+    forking.Process(target=reflect, args=(device, options.round_trip_ms / 2000), daemon=True).start()
     size = 500_000_000 if options.quick else 3_000_000_000
     pairs = [(replica_copy(options, size), plain_copy(size)) for _ in range(options.rounds)]
     rows = [[name, *(spread(column) for column in zip(*copies, strict=True))]
