@@ -1,14 +1,17 @@
 """./dev docs: runs, in order, the commands of the user pages and of the runbooks that need only one machine."""
 
 import shlex
+import shutil
 
 import pytest
 
 from tests.cluster.docs.operator_rights import ORDERS, RIGHTS, as_operator, one_cluster, primary_and_standby
 from tests.cluster.docs.pages import as_typed, cluster, given, run, steps_of, waiting_for
+from tests.cluster.docs.readme import readme_steps
 from tests.harness.apache_kafka import install_kafka
 from tests.harness.paths import ROOT
 from tests.support.link import KAFKA_SETTINGS, SourceKafka
+from tests.support.registries import GO_ENVIRONMENT, Skip, go_toolchain, install_step
 
 # No page has a set-up here: each creates what it needs.
 PAGES = [
@@ -64,6 +67,20 @@ def test_runbook_with_least_privilege(tmp_path, page):
     run([*OPERATED[page], *as_operator(steps_of(f"docs/{page}.md"))], tmp_path)
 
 
+def test_first_program(tmp_path):
+    """The downloads come first, because a page runs without a network. They go to a copy of the programs."""
+    programs = "examples/first-program"
+    copy = shutil.copytree(ROOT / programs, tmp_path / "programs")
+    steps = [step._replace(text=step.text.replace(programs, str(copy))) for step in as_typed("docs/first-program.md")]
+    try:
+        for download in (step.text for step in steps if not step.runs):
+            install_step(["bash", "-c", f"PATH={shlex.quote(str(go_toolchain()))}:$PATH; {download}"],
+                         environment=GO_ENVIRONMENT)
+    except Skip as reason:
+        pytest.skip(str(reason))
+    run(steps, tmp_path)
+
+
 def test_moving_from_kafka(tmp_path):
     """The page's reader has a Kafka with data."""
     kafka = SourceKafka(install_kafka(), tmp_path / "kafka", 9192, ids=[0])
@@ -78,7 +95,7 @@ def test_moving_from_kafka(tmp_path):
 
 def test_all_examples_after_the_readme(tmp_path):
     assert sorted(RESULTS) == sorted(path.stem for path in ROOT.glob("examples/kafka/*.py"))
-    steps = [*cluster(), *steps_of("README.md"), *steps_of("docs/examples.md"),
+    steps = [*cluster(), *readme_steps(), *steps_of("docs/examples.md"),
              *given("cp -r examples/kafka copy && cd copy", "head -c 3M /dev/urandom >film.mp4", WEB_SERVER,
                     "eventually 'curl localhost:8000'")]
     for name, result in RESULTS.items():

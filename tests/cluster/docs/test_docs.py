@@ -3,13 +3,14 @@
 import pytest
 
 from tests.cluster.docs.pages import as_typed, cluster, given, moldau_arguments, parse, run, steps_of, waiting_for
+from tests.cluster.docs.readme import readme_steps
 from tests.harness.command import OK, moldau
 from tests.harness.paths import ROOT
 
 
 def test_the_readme_and_then_an_example(tmp_path):
     # Records that the reader has already sent to its topic must not stop the example.
-    run([*cluster(), *steps_of("README.md"),
+    run([*cluster(), *readme_steps(), *given("grep -qx hello ~/output"),
          *given("echo hello | moldau produce orders", "cd examples/kafka"),
          *steps_of("examples/kafka/services.py"),
          *waiting_for("""printed '{"item": "tea"}'""", "printed 'skipped orders-'")], tmp_path)
@@ -21,6 +22,11 @@ def test_grpc(tmp_path):
 
 def test_apply(tmp_path):
     run(as_typed("docs/apply.md"), tmp_path)
+
+
+def test_the_index_of_decisions_has_every_record():
+    index = (ROOT / "docs/decisions/README.md").read_text(encoding="utf-8")
+    assert [path.name for path in ROOT.glob("docs/decisions/[0-9]*.md") if f"({path.name})" not in index] == []
 
 
 def test_the_commands_of_all_pages_parse():
