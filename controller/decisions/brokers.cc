@@ -194,10 +194,15 @@ kafka::Outcome<Decision<std::monostate>> fence_broker(const State& state, Broker
     return Decision<std::monostate>{fencing(state, *state.image.broker(id)), {}};
 }
 
-Records prepare_fencing(const State& state, BrokerId id, size_t step) {
+Records prepare_fencing(const State& state, BrokerId id, ShiftPosition& position, size_t step) {
     if (state.image.replica_counts(id).replicas <= step) return {};
-    Records records =
-        shift(state, {.broker = id, .kind = Shift::leaves, .keeps_leaders = true}, step);
+    const Shift leaving{.broker = id, .kind = Shift::leaves, .keeps_leaders = true};
+    Records records = shift(state, leaving, step, position);
+    if (records.size() < step) {
+        // The broker may have returned to partitions that earlier steps have passed.
+        position = {};
+        records = shift(state, leaving, step, position);
+    }
     return records.size() < step ? Records() : std::move(records);
 }
 

@@ -5,6 +5,7 @@
 
 #include "common/kafka/errors.h"
 #include "controller/decisions/decision.h"
+#include "controller/decisions/elections.h"
 #include "controller/decisions/producer_ids.h"
 
 namespace controller {
@@ -37,8 +38,10 @@ constexpr size_t kPartitionsPerFencingStep = 1000;
 
 /// A part of what fencing a broker with many partitions changes, its leaderships first. Empty once
 /// the rest is small enough for fence_broker(). The broker stays in service, and no partition loses
-/// its leader, so that nothing is left to finish if no fencing follows.
-Records prepare_fencing(const State&, base::BrokerId, size_t step = kPartitionsPerFencingStep);
+/// its leader, so that nothing is left to finish if no fencing follows. The caller keeps `position`
+/// from one step to the next.
+Records prepare_fencing(const State&, base::BrokerId, ShiftPosition& position,
+                        size_t step = kPartitionsPerFencingStep);
 
 /// A broker is gone for good: as fenced, and no more known. 102.
 kafka::Outcome<Decision<std::monostate>> unregister_broker(const State&, base::BrokerId);

@@ -85,7 +85,9 @@ TEST_F(Brokers, AFencingInStepsEndsWhereOneAtOnceDoes) {
     const auto at_once =
         replayed(cluster.state(), fence_broker(cluster.state(), k0, epoch)->records);
     int steps = 0;
-    for (Records step; !(step = prepare_fencing(cluster.state(), k0, 1)).empty(); ++steps) {
+    ShiftPosition position;
+    for (Records step; !(step = prepare_fencing(cluster.state(), k0, position, 1)).empty();
+         ++steps) {
         ASSERT_EQ(step.size(), 1u);
         cluster.replay(step);
         EXPECT_EQ(partition(1).leader, k1) << "leaderships come first";
@@ -94,6 +96,15 @@ TEST_F(Brokers, AFencingInStepsEndsWhereOneAtOnceDoes) {
     EXPECT_EQ(steps, 2);
     cluster.commit(*fence_broker(cluster.state(), k0, epoch));
     for (int32_t i = 0; i < 3; ++i) EXPECT_EQ(partition(i), *at_once->partition({kTopic, i}));
+}
+
+TEST_F(Brokers, AFencingStepContinuesWhereTheLastOneEnded) {
+    ShiftPosition position{.at_leaders = false, .topic = {}};
+    cluster.replay(prepare_fencing(cluster.state(), k0, position, 1));
+    EXPECT_EQ(partition(1).leader, k0) << "the leaderships were passed";
+    cluster.replay(prepare_fencing(cluster.state(), k0, position, 1));
+    EXPECT_EQ(partition(1).leader, k1) << "at the end, what was passed is checked again";
+    EXPECT_TRUE(prepare_fencing(cluster.state(), k0, position, 1).empty());
 }
 
 TEST_F(Brokers, TheImageCountsTheReplicasOfEachBroker) {

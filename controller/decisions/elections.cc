@@ -227,7 +227,12 @@ void append_change(Records& records, const base::TopicId& topic, const Partition
     if (from != to) records.push_back(metadata::partition_change_record(topic, from, to));
 }
 
-Records shift(const State& state, const Shift& shift, size_t most) {
+Records shift(const State& state, const Shift& how, size_t most) {
+    ShiftPosition start;
+    return shift(state, how, most, start);
+}
+
+Records shift(const State& state, const Shift& shift, size_t max_records, ShiftPosition& position) {
     const BrokerId broker = shift.broker;
     const bool leaves = shift.kind != Shift::joins;
     const bool blank = shift.kind == Shift::leaves_blank;
@@ -250,9 +255,17 @@ Records shift(const State& state, const Shift& shift, size_t most) {
     };
     Records out;
     for (bool leaders : {true, false}) {
-        for (const auto& [name, topic] : state.image.topics()) {
+        if (leaders && !position.at_leaders) continue;
+        const auto& topics = state.image.topics();
+        auto it =
+            leaders == position.at_leaders ? topics.lower_bound(position.topic) : topics.begin();
+        for (; it != topics.end(); ++it) {
+            const auto& [name, topic] = *it;
             for (const auto& p : topic->partitions) {
-                if (out.size() >= most) return out;
+                if (out.size() >= max_records) {
+                    position = {.at_leaders = leaders, .topic = name};
+                    return out;
+                }
                 if (leaders ? !led(*p) : led(*p) || !followed(*p)) continue;
                 Change change(*p);
                 if (leaves) std::erase(change.isr, broker);

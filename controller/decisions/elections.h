@@ -105,9 +105,17 @@ struct Shift {
     bool keeps_leaders = false;  // partitions that would be left without a leader stay as they are
 };
 
+/// The place at which shift() continues, so that a shift in steps reads each topic only twice.
+struct ShiftPosition {
+    bool at_leaders = true;  // the partitions that the broker leads come before those it follows
+    std::string topic;
+};
+
 /// The changes of all partitions that follow from it, where the caller adds the broker's own
 /// record; `most` at most, those it leads first. Looks at every partition once.
 Records shift(const State&, const Shift&, size_t most = SIZE_MAX);
+/// The same from `position` on. If more changes may follow, `position` is moved to them.
+Records shift(const State&, const Shift&, size_t max_records, ShiftPosition& position);
 
 /// Also counts those of topics that can be undeleted.
 bool has_replicas(const metadata::Image&, base::BrokerId);

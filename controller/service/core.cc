@@ -331,7 +331,9 @@ void Service::Core::continue_fencing(base::BrokerId id) {
     if (!entry) return;
     Fencing& fencing = entry.mapped();
     const bool is_stale = stale_epoch(state(), id, fencing.broker.epoch).has_value();
-    Records step = !is_stale && fencing.steps_left-- > 0 ? prepare_fencing(state(), id) : Records();
+    Records step = !is_stale && fencing.steps_left-- > 0
+                       ? prepare_fencing(state(), id, fencing.position)
+                       : Records();
     if (!step.empty() || !fencings_.empty())
         home_.post([self = shared_from_this(), next = step.empty()
                                                           ? fencings_.begin()->first

@@ -9,6 +9,7 @@
 #include "common/io/shard.h"
 #include "controller/decisions/clocks.h"
 #include "controller/decisions/decision.h"
+#include "controller/decisions/elections.h"
 #include "controller/decisions/judge.h"
 #include "controller/decisions/link_progress.h"
 #include "controller/decisions/liveness.h"
@@ -142,6 +143,7 @@ class Service::Core : public std::enable_shared_from_this<Core> {
         std::optional<Moving> leaderships;
         std::string cause;
         size_t steps_left = 0;  // leaders may put a broker that is only frozen back into their ISRs
+        ShiftPosition position = {};
     };
     /// Takes one step, and leaves the next to a later turn.
     void continue_fencing(base::BrokerId);
