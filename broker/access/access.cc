@@ -50,10 +50,7 @@ void warn_of_missing_key(const ListenerSettings& listener, const config::Configs
     const std::string service =
         accepts_all ? login->service : login->principal.substr(0, login->principal.find('/'));
     const std::string wanted = service + "/" + absl::AsciiStrToLower(listener.advertised_host);
-    const auto is_wanted = [&](const std::string& one) {
-        return one.substr(0, one.find('@')) == wanted;
-    };
-    if (!accepted.ok() || std::ranges::any_of(*accepted, is_wanted)) return;
+    if (!accepted.ok() || io::kerberos::has_principal(*accepted, wanted)) return;
     spdlog::warn(
         "listener {}: Kerberos clients will present tickets for {}, but it accepts only {}. "
         "Correct the keytab and its principal, or advertised.listeners",

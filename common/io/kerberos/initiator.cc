@@ -1,6 +1,5 @@
 #include "common/io/kerberos/initiator.h"
 
-#include <algorithm>
 #include <deque>
 #include <mutex>
 #include <optional>
@@ -112,10 +111,7 @@ class Initiator : public std::enable_shared_from_this<Initiator> {
         if (login_.keytab.empty() || login_.principal.empty()) return std::nullopt;
         const auto present = principals_in_keytab(login_.keytab);
         if (!present.ok()) return present.status();
-        const auto is_wanted = [this](const std::string& one) {
-            return one == login_.principal || one.starts_with(login_.principal + "@");
-        };
-        if (std::ranges::any_of(*present, is_wanted)) return std::nullopt;
+        if (has_principal(*present, login_.principal)) return std::nullopt;
         return base::not_found(present->empty() ? "the keytab is empty"
                                                 : "the keytab has no key for it, but one for " +
                                                       *present->begin());

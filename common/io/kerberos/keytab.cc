@@ -1,5 +1,7 @@
 #include "common/io/kerberos/keytab.h"
 
+#include <algorithm>
+
 #include "absl/cleanup/cleanup.h"
 #include "common/base/utf8.h"
 #include "common/io/kerberos/gss.h"
@@ -26,6 +28,12 @@ base::Result<std::set<std::string>> principals_in_keytab(const std::string& path
     }
     krb5_kt_end_seq_get(context, keytab, &cursor);
     return principals;
+}
+
+bool has_principal(const std::set<std::string>& principals, std::string_view wanted) {
+    return std::ranges::any_of(principals, [wanted](std::string_view one) {
+        return one == wanted || one.substr(0, one.rfind('@')) == wanted;
+    });
 }
 
 }  // namespace io::kerberos
