@@ -269,7 +269,8 @@ kafka::Outcome<Records> changed(const State& state, int8_t type, const std::stri
         if (!metadata::is_read_only_copy(*state.image.topic(name)))
             if (auto e = config_limit_error(state, name, resource->now, next)) return *e;
     }
-    if (auto e = contradictory_limits_error(next)) return *e;
+    if (resource->type == kBrokerResource)
+        if (auto e = contradictory_limits_error(next)) return *e;
     if (locks_out_clients(next) && !locks_out_clients(resource->now))
         return invalid_request(
             "this would lock out all clients: max.connections must be above 0, and so must "
