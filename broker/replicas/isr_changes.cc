@@ -13,10 +13,14 @@ using Request = kafka::AlterPartitionRequest;
 
 namespace {
 
-/// The leader proposes again what it hears nothing of, so there is no use in a longer wait.
-constexpr std::chrono::milliseconds kAlterPartitionTimeout{1000};
 /// The controller decides a request in one turn.
 constexpr size_t kMaxProposalsPerRequest = 1000;
+
+/// A timeout releases the next request while the controller may still be working on this one. Large
+/// requests therefore wait longer, so that they don't pile up at a controller that is behind.
+std::chrono::milliseconds timeout_for(size_t proposals) {
+    return std::chrono::milliseconds(1000 + 15 * static_cast<int64_t>(proposals));
+}
 
 Request::PartitionData wanted(const base::TopicPartition& id, const replica::Proposal& proposal) {
     Request::PartitionData out;
@@ -84,7 +88,8 @@ void IsrChanges::ask() {
             request.topics.push_back({.topic_id = id.topic, .partitions = {}});
         request.topics.back().partitions.push_back(wanted(id, proposal));
     }
-    controller_.ask(std::move(request), kAlterPartitionTimeout, shard_,
+    const auto timeout = timeout_for(asked.size());
+    controller_.ask(std::move(request), timeout, shard_,
                     [this, asked = std::move(asked)](const Outcome& outcome) {
                         answered(asked, outcome);
                         ask();
