@@ -27,6 +27,8 @@ def test_three_brokers_serve_the_two_programs_of_the_readme(tmp_path, monkeypatc
     monkeypatch.setattr(pages, "BINARY", emulated)
 
     steps = pages.steps_of("README.md")
+    # The steps before the Python programs kill a broker of a local cluster, which these nodes are not.
+    first = next(i for i, step in enumerate(steps) if "KafkaConsumer" in step.text)
     last = next(i for i, step in enumerate(steps) if step.text.startswith("eventually") and "test message" in step.text)
-    pages.run([*pages.given(*map(serve, NODES)), *pages.waiting_for("moldau cluster status"), *steps[:last + 1]],
-              tmp_path)
+    pages.run([*pages.given(*map(serve, NODES)), *pages.waiting_for("moldau cluster status"),
+               *steps[first:last + 1]], tmp_path)

@@ -3,14 +3,13 @@
 import pytest
 
 from tests.cluster.docs.pages import as_typed, cluster, given, moldau_arguments, parse, run, steps_of, waiting_for
-from tests.cluster.docs.readme import readme_steps
 from tests.harness.command import OK, moldau
 from tests.harness.paths import ROOT
 
 
 def test_the_readme_and_then_an_example(tmp_path):
     # Records that the reader has already sent to its topic must not stop the example.
-    run([*cluster(), *readme_steps(), *given("grep -qx hello ~/output"),
+    run([*cluster(), *steps_of("README.md"), *given("grep -qx hello ~/output"),
          *given("echo hello | moldau produce orders", "cd examples/kafka"),
          *steps_of("examples/kafka/services.py"),
          *waiting_for("""printed '{"item": "tea"}'""", "printed 'skipped orders-'")], tmp_path)
