@@ -119,9 +119,9 @@ struct RestoreNode : RestoreCommand {
 
     static std::string plan_text(const broker::Settings& settings,
                                  const broker::RestorePlan& plan) {
-        std::string text = "new cluster " + plan.target.cluster_id + " with brokers " +
-                           base::broker_list(plan.target.brokers) + " and " +
-                           counted(plan.manifest.topics_size(), "topic") + "\n";
+        std::string text = "new cluster " + plan.target.cluster_id + " with " +
+                           counted(plan.manifest.topics_size(), "topic") + ", on brokers " +
+                           base::broker_list(plan.target.brokers) + "\n";
         const std::string node = "node " + std::to_string(settings.id.value);
         text += node + " gets " + (settings.id == plan.founder ? "the metadata and " : "") +
                 size_text(plan.replicas) + "\n";

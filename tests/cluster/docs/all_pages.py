@@ -7,7 +7,6 @@ import pytest
 
 from tests.cluster.docs.operator_rights import ORDERS, RIGHTS, as_operator, one_cluster, primary_and_standby
 from tests.cluster.docs.pages import as_typed, cluster, given, run, steps_of, waiting_for
-from tests.cluster.docs.readme import readme_steps
 from tests.harness.apache_kafka import install_kafka
 from tests.harness.paths import ROOT
 from tests.support.link import KAFKA_SETTINGS, SourceKafka
@@ -18,7 +17,7 @@ PAGES = [
     "local-cluster", "aimed-faults", "application-tests", "command-line", "records", "groups", "client", "python",
     "console", "monitoring", "lab", "links", "tenants", "tiering", "backup", "runbooks/alerts", "runbooks/authority",
     "runbooks/compaction", "runbooks/debugging", "runbooks/disaster", "runbooks/disks", "runbooks/partitions",
-    "runbooks/restart", "runbooks/scaling", "runbooks/undelete", "runbooks/upgrade",
+    "runbooks/restart", "runbooks/restore", "runbooks/scaling", "runbooks/undelete", "runbooks/upgrade",
 ]
 # The same on secured clusters, beside a topic that the operator can't see.
 OPERATED = {
@@ -95,7 +94,7 @@ def test_moving_from_kafka(tmp_path):
 
 def test_all_examples_after_the_readme(tmp_path):
     assert sorted(RESULTS) == sorted(path.stem for path in ROOT.glob("examples/kafka/*.py"))
-    steps = [*cluster(), *readme_steps(), *steps_of("docs/examples.md"),
+    steps = [*cluster(), *steps_of("README.md"), *steps_of("docs/examples.md"),
              *given("cp -r examples/kafka copy && cd copy", "head -c 3M /dev/urandom >film.mp4", WEB_SERVER,
                     "eventually 'curl localhost:8000'")]
     for name, result in RESULTS.items():

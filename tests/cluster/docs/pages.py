@@ -17,7 +17,7 @@ from tests.harness.paths import BINARY, ROOT
 from tests.harness.waiting import TIMEOUT_SECONDS
 from tests.support.skips import require_namespaces
 
-PARTS = re.compile(r"^<!-- (?P<directive>not run|set-up|wait until|until Ctrl-C):? ?(?P<argument>.*?) -->$"
+PARTS = re.compile(r"^ {0,3}<!-- (?P<directive>not run|set-up|wait until|until Ctrl-C):? ?(?P<argument>.*?) -->$"
                    r"|^```(?P<language>\w*)\n(?P<fenced>(?s:.*?))^```$"
                    r"|(?<=\n\n)(?P<indented> {4}.*\n(?:\n* {4}.*\n)*)", re.MULTILINE)
 # Distinguishes a block of commands from a block of settings or output.
