@@ -1,4 +1,4 @@
-"""The rules of the comparison: when a system keeps up, when it is warm, and which one is better."""
+"""The rules of the comparison: when a system keeps up, is warm or is short of CPU, and which one is better."""
 
 import statistics
 from collections.abc import Mapping, Sequence
@@ -10,6 +10,7 @@ MAX_P99_MS = 50  # for the highest rate
 MAX_P50_MS, MAX_STEADY_P50_MS = 100, 500
 MAX_GROWTH_MS = 40  # in a step of 4 s, an overload of 2 % adds this much
 MAX_CPU_DECLINE, MAX_WARM_STEPS, MAX_WARM_CPU_SHARE = 0.05, 3, 0.72
+MAX_BUSY_SHARE = 0.8  # of the machine's cores; the kernel's own threads and the host need some too
 MARGIN = 1.1  # smaller differences are noise
 UNDECIDED = "undecided"
 
@@ -36,6 +37,11 @@ def is_saturated(step: Mapping[str, Any], cores: int) -> bool:
     return bool(step["cores"] > MAX_WARM_CPU_SHARE * cores)
 
 
+def is_starved(step: Mapping[str, Any], cores: int) -> bool:
+    """Whether the brokers, the client and the waiting cluster together leave the machine almost no idle CPU."""
+    return bool(sum(step.get(user, 0) for user in ("cores", "client_cores", "idle_cores")) > MAX_BUSY_SHARE * cores)
+
+
 def has_stopped_falling(costs: Sequence[float]) -> bool:
     """Compares the CPU cost of the last steps with that of the steps before."""
     count = min(max(1, len(costs) // 2), MAX_WARM_STEPS)
@@ -57,7 +63,7 @@ def winner(ours: Sequence[float], theirs: Sequence[float], more_is_better: bool)
     """A system is better if it leads in every round, and its median leads by the margin."""
     for name, own, other in ((MOLDAU, ours, theirs), (KAFKA, theirs, ours)):
         high, low = (own, other) if more_is_better else (other, own)
-        leads_always = all(a > b for a, b in zip(high, low, strict=False))
+        leads_always = all(a > b for a, b in zip(high, low, strict=True))
         if leads_always and statistics.median(high) >= MARGIN * statistics.median(low):
             return name
     return UNDECIDED
