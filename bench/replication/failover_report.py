@@ -9,6 +9,7 @@ from bench.common.report import KAFKA, MOLDAU, machine_line
 
 HEADING = "## Beside Apache Kafka"
 SECTION = re.compile(rf"^{HEADING}\n.*?(?=^## |\Z)", re.MULTILINE | re.DOTALL)
+NOT_SEEN = "not seen"
 
 
 def seconds(runs: list[dict[str, Any]], key: str) -> str:
@@ -21,6 +22,14 @@ def seconds(runs: list[dict[str, Any]], key: str) -> str:
     low, middle, high = (f"{value:.1f} s" if value >= 10 else f"{value:.2f} s"
                          for value in (min(values), statistics.median(values), max(values)))
     return middle if low == high else f"{middle} ({low.removesuffix(' s')}–{high.removesuffix(' s')})"
+
+
+def recovery(runs: list[dict[str, Any]]) -> str:
+    """The lab reports 0 if the metadata listed full ISRs when the fault ended, which is no measured recovery."""
+    seen = [run for run in runs if run["recovered_s"] != 0]
+    if len(seen) == len(runs):
+        return seconds(runs, "recovered_s")
+    return f"{seconds(seen, 'recovered_s')}; {NOT_SEEN} in {len(runs) - len(seen)} of {len(runs)}" if seen else NOT_SEEN
 
 
 def lost(runs: list[dict[str, Any]]) -> str:
@@ -39,7 +48,7 @@ def table(result: dict[str, Any]) -> Iterator[str]:
     yield "|---" * 7 + "|"
     for scenario, sides in result["runs"].items():
         both = [sides.get(side, []) for side in (MOLDAU, KAFKA)]
-        cells = [*(seconds(runs, "outage_s") for runs in both), *(seconds(runs, "recovered_s") for runs in both),
+        cells = [*(seconds(runs, "outage_s") for runs in both), *(recovery(runs) for runs in both),
                  *(lost(runs) for runs in both)]
         yield f"| `{scenario}` | {' | '.join(cells)} |"
 
@@ -55,6 +64,9 @@ def section(result: dict[str, Any]) -> str:
         "lost columns count acknowledged records, in the worst run. Kafka's JVM has just started, so the table "
         "compares timeouts and lost records, not speed: for that, see the [benchmarks](benchmarks.md).",
         "", *table(result), "",
+        f'The time until all replicas are in sync again counts from the end of the fault. It is "{NOT_SEEN}" if the '
+        "metadata listed full ISRs at that moment. Then either no replica was out of sync, or the cluster had not yet "
+        "reported it, so an outage is still possible.", "",
         f"{machine_line(result['machine'])}.", *(f"- {note}" for note in result["notes"]), "",
         "A power loss destroys unsynced data, and Apache Kafka acknowledges before it syncs unless "
         "`flush.messages=1` is set. Raw results: [bench/results/failover.json](../bench/results/failover.json).", ""])
