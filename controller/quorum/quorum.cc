@@ -119,9 +119,17 @@ std::optional<raft::Refusal> Quorum::transfer(const raft::Member& to) {
 }
 
 void Quorum::read(base::Function<void(bool)> done) {
+    begin_read({.index = {}, .awaits_image = true, .done = std::move(done)});
+}
+
+void Quorum::confirm_leadership(base::Function<void(bool)> done) {
+    begin_read({.index = {}, .awaits_image = false, .done = std::move(done)});
+}
+
+void Quorum::begin_read(Read read) {
     const uint64_t context = next_read_++;
-    if (stopped_ || raft_->read(context)) return done(false);
-    reads_.emplace(context, Read{{}, std::move(done)});
+    if (stopped_ || raft_->read(context)) return read.done(false);
+    reads_.emplace(context, std::move(read));
     turn();
 }
 
@@ -165,15 +173,13 @@ void Quorum::begin_write() {
     auto write = raft_->take_write();
     if (!write) return;
     writing_since_ = home_.now();
-    metadata::ImagePtr snapshot;
+    std::vector<std::string> chunks;
     if (write->compact) {
         CHECK(to_compact_ && to_compact_->position().index == write->compact->position.index);
-        snapshot = to_compact_;
+        chunks = std::exchange(encoded_snapshot_, {});
     }
     shards_.block([self = shared_from_this(), write = std::move(*write),
-                   snapshot = std::move(snapshot)]() mutable {
-        std::vector<std::string> chunks;
-        if (snapshot) chunks = chunks_of(*snapshot);
+                   chunks = std::move(chunks)]() mutable {
         base::Status status = self->log_->write(write, chunks);
         metadata::ImagePtr installed;
         if (status.ok() && write.install) {
@@ -207,6 +213,7 @@ void Quorum::install(metadata::ImagePtr image) {
     image_ = std::move(image);
     bytes_since_snapshot_ = 0;
     downgraded_ = false;
+    encoded_snapshot_.clear();
     free_old_images(
         shards_, *image_,
         std::pair(std::exchange(midway_, std::nullopt), std::exchange(to_compact_, nullptr)));
@@ -274,19 +281,40 @@ void Quorum::compact_if_due() {
     to_compact_ = std::move(midway_->image);
     bytes_since_snapshot_ -= midway_->bytes;
     midway_.reset();
-    raft_->compact(to_compact_->position().index);
+    encode_snapshot();
+}
+
+/// This is not part of the write, which all later entries wait for. The voters take their
+/// snapshots at about the same time, so nothing could be committed meanwhile.
+void Quorum::encode_snapshot() {
+    shards_.block([self = shared_from_this(), image = to_compact_]() mutable {
+        auto chunks = chunks_of(*image);
+        const raft::Index index = std::exchange(image, nullptr)->position().index;
+        io::Shard& home = self->home_;
+        home.post([self = std::move(self), index, chunks = std::move(chunks)]() mutable {
+            self->compact(index, std::move(chunks));
+        });
+    });
+}
+
+void Quorum::compact(raft::Index index, std::vector<std::string> chunks) {
+    // A snapshot from the leader may have replaced the state meanwhile.
+    if (stopped_ || !to_compact_ || to_compact_->position().index != index) return;
+    encoded_snapshot_ = std::move(chunks);
+    raft_->compact(index);
+    turn();
 }
 
 void Quorum::answer_reads() {
     for (const auto& result : raft_->take_reads()) {
         const auto read = reads_.find(result.context);
         if (read == reads_.end()) continue;
-        if (result.index) {
+        if (result.index && read->second.awaits_image) {
             read->second.index = result.index;
         } else {
             auto done = std::move(read->second.done);
             reads_.erase(read);
-            done(false);
+            done(result.index.has_value());
         }
     }
     // Contexts count up, and so do the indexes that rounds confirm.

@@ -86,6 +86,9 @@ class Quorum : public std::enable_shared_from_this<Quorum> {
     /// `done` is called with true once the image holds everything that was committed anywhere when
     /// this was called; with false if this member does not lead.
     void read(base::Function<void(bool)> done);
+    /// `done` is called with true once a majority has confirmed that this member leads, even if
+    /// its image is still behind.
+    void confirm_leadership(base::Function<void(bool)> done);
 
     const Standing& standing() const { return standing_; }
     const raft::Raft& raft() const { return *raft_; }
@@ -97,9 +100,11 @@ class Quorum : public std::enable_shared_from_this<Quorum> {
   private:
     struct Read {
         std::optional<raft::Index> index;  // nothing: not confirmed yet
+        bool awaits_image = true;
         base::Function<void(bool)> done;
     };
 
+    void begin_read(Read);
     void keep_time();
     void catch_up(bool due);
     /// After everything that Raft was told: carries out what follows from it.
@@ -112,6 +117,8 @@ class Quorum : public std::enable_shared_from_this<Quorum> {
     base::Status replay(const std::vector<raft::Entry>&);
     void install(metadata::ImagePtr);
     void compact_if_due();
+    void encode_snapshot();
+    void compact(raft::Index, std::vector<std::string> chunks);
     void answer_reads();
     void tell_standing();
     void log_relief();
@@ -142,6 +149,7 @@ class Quorum : public std::enable_shared_from_this<Quorum> {
     bool downgraded_ = false;
     metadata::ImagePtr
         to_compact_;  // the image that becomes the next snapshot, until it is written
+    std::vector<std::string> encoded_snapshot_;  // its chunks, until their write begins
     uint64_t next_read_ = 0;
     std::map<uint64_t, Read> reads_;
     Standing standing_;

@@ -18,11 +18,43 @@ using std::chrono::milliseconds;
 
 constexpr base::Uuid kClusterUuid{9, 9};
 
+std::string level_data(int16_t level) {
+    metadata::v1::Entry entry;
+    *entry.add_records() = metadata::feature_record(metadata::kMetadataVersion, level);
+    return entry.SerializeAsString();
+}
+
+/// The pool of one member. Work that it gets while it hangs waits until resume().
+class OwnPool : public io::Shards {
+  public:
+    explicit OwnPool(io::Shards& shared) : shared_(shared) {}
+    size_t count() const override { return shared_.count(); }
+    io::Shard& at(size_t index) override { return shared_.at(index); }
+    void block(base::Function<void()> work) override {
+        if (hangs_) waiting_.push_back(std::move(work));
+        else shared_.block(std::move(work));
+    }
+    void stop() override {}
+
+    void hang() { hangs_ = true; }
+    void run_only_new_work() { hangs_ = false; }
+    void resume() {
+        hangs_ = false;
+        for (auto& work : std::exchange(waiting_, {})) shared_.block(std::move(work));
+    }
+
+  private:
+    io::Shards& shared_;
+    bool hangs_ = false;
+    std::vector<base::Function<void()>> waiting_;
+};
+
 /// Members on one shard, whose messages go straight to each other unless their link is cut.
 class QuorumTest : public testing::Test {
   protected:
     struct Member {
         std::unique_ptr<storage::MemoryStore> store = std::make_unique<storage::MemoryStore>();
+        std::unique_ptr<OwnPool> pool;
         std::shared_ptr<Quorum> quorum;  // null: the process is down
         raft::Member self;
         std::vector<raft::Position> applied;
@@ -70,7 +102,8 @@ class QuorumTest : public testing::Test {
         events.on_standing = [&m](const Standing& s) { m.standings.push_back(s); };
         events.on_configuration = [](const raft::Configuration&) {};
         events.on_failure = [&m](const base::Status& why) { m.failure = why; };
-        m.quorum = std::make_shared<Quorum>(shards, shards.at(0), open(i), std::move(options),
+        if (!m.pool) m.pool = std::make_unique<OwnPool>(shards);
+        m.quorum = std::make_shared<Quorum>(*m.pool, shards.at(0), open(i), std::move(options),
                                             std::move(events));
         m.quorum->start();
     }
@@ -181,9 +214,7 @@ TEST_F(QuorumTest, ADowngradeRemovesTheHigherLevelFromEveryLog) {
     found(3);
     const size_t at = leader();
     const auto set_level = [&](int16_t level) {
-        metadata::v1::Entry entry;
-        *entry.add_records() = metadata::feature_record(metadata::kMetadataVersion, level);
-        EXPECT_TRUE(members[at].quorum->propose(entry.SerializeAsString()).ok());
+        EXPECT_TRUE(members[at].quorum->propose(level_data(level)).ok());
         run(milliseconds{500});
         return members[at].quorum->image()->position().index;
     };
@@ -191,6 +222,31 @@ TEST_F(QuorumTest, ADowngradeRemovesTheHigherLevelFromEveryLog) {
     EXPECT_LE(members[at].quorum->raft().log().first(), raised);
     const auto lowered = set_level(metadata::kLevelWithLinks);
     for (const Member& member : members) EXPECT_GT(member.quorum->raft().log().first(), lowered);
+}
+
+TEST_F(QuorumTest, EntriesAreCommittedWhileASnapshotIsEncoded) {
+    found(1);
+    Member& only = members[leader()];
+    ASSERT_TRUE(only.quorum->propose(level_data(metadata::kLevelWithSafeguards)).ok());
+    run(milliseconds{50});
+    // A downgrade makes a snapshot due as soon as it is written.
+    const auto lowered = only.quorum->propose(level_data(metadata::kLevelWithLinks));
+    ASSERT_TRUE(lowered.ok());
+    only.pool->hang();
+    run(milliseconds{50});
+    only.pool->run_only_new_work();
+
+    ASSERT_TRUE(only.quorum->propose(topic_data(1)).ok());
+    run(milliseconds{50});
+    EXPECT_EQ(topics(0), 1u);
+    EXPECT_LE(only.quorum->raft().log().first(), lowered->index);
+    only.pool->resume();
+    run(milliseconds{50});
+    EXPECT_GT(only.quorum->raft().log().first(), lowered->index);
+    kill(0);
+    start(0);
+    leader();
+    EXPECT_EQ(topics(0), 1u);
 }
 
 TEST_F(QuorumTest, WhoLagsFarBehindIsSentTheSnapshot) {
@@ -227,6 +283,31 @@ TEST_F(QuorumTest, AReadIsAnsweredByTheLeaderOnly) {
     members[at].quorum->read([&](bool ok) { of_cut = ok; });
     run(milliseconds{1000});
     EXPECT_EQ(of_cut, false) << "nobody confirmed that it still leads";
+}
+
+TEST_F(QuorumTest, LeadershipIsConfirmedWhileTheImageIsBehind) {
+    found(3);
+    const size_t at = leader();
+    Member& active = members[at];
+    active.pool->hang();
+    ASSERT_TRUE(active.quorum->propose(topic_data(1)).ok());
+    run(milliseconds{10});
+    ASSERT_TRUE(active.quorum->lagging_write().has_value());
+
+    std::optional<bool> read, confirmed, confirmed_when_cut;
+    active.quorum->read([&](bool ok) { read = ok; });
+    active.quorum->confirm_leadership([&](bool ok) { confirmed = ok; });
+    run(milliseconds{50});
+    EXPECT_EQ(confirmed, true);
+    EXPECT_EQ(read, std::nullopt);
+    active.pool->resume();
+    run(milliseconds{10});
+    EXPECT_EQ(read, true);
+
+    cut = {at};
+    active.quorum->confirm_leadership([&](bool ok) { confirmed_when_cut = ok; });
+    run(milliseconds{1000});
+    EXPECT_EQ(confirmed_when_cut, false);
 }
 
 TEST_F(QuorumTest, AFailedWriteEndsItAndIsToldOnce) {

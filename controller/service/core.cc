@@ -373,7 +373,7 @@ void Service::Core::take(Records records, Done done, std::string cause) {
             pending_.back().done.push_back(std::move(done));
             return;
         }
-        return take_independent(std::move(done), false);
+        return quorum_->read(once_confirmed(std::move(done)));
     }
     metadata::v1::Entry entry;
     auto delta = std::make_unique<metadata::Delta>(head_);
@@ -393,9 +393,15 @@ void Service::Core::take(Records records, Done done, std::string cause) {
 
 void Service::Core::take_independent(Done done, bool unconfirmed) {
     if (unconfirmed) return done({}, quorum_->image()->position().index);
-    quorum_->read([self = shared_from_this(), done = std::move(done)](bool leads) mutable {
+    // While thousands of changes are replayed, the broker of this node would otherwise get no
+    // response to its heartbeats, and lose its session.
+    quorum_->confirm_leadership(once_confirmed(std::move(done)));
+}
+
+base::Function<void(bool)> Service::Core::once_confirmed(Done done) {
+    return [self = shared_from_this(), done = std::move(done)](bool leads) mutable {
         done(leads ? Error{} : self->not_active(), self->quorum_->image()->position().index);
-    });
+    };
 }
 
 void Service::Core::take_unconfirmed(Done done) {

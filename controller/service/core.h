@@ -122,6 +122,8 @@ class Service::Core : public std::enable_shared_from_this<Core> {
     };
 
     quorum::Quorum::Events events();
+    /// Returns the callback for a read of the quorum, which calls `done`.
+    base::Function<void(bool)> once_confirmed(Done done);
     void standing_changed(const quorum::Standing&);
     void begin_deciding();
     void fence_gone();
