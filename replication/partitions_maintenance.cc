@@ -155,10 +155,11 @@ void Partitions::watch_clock(base::TimestampMs trusted) {
     if (std::exchange(clock_ahead_, jumped) != jumped) {
         if (jumped)
             spdlog::warn(
-                "system clock jumped {} s ahead: retention by time waits until it has been so for "
-                "an hour, and most nodes agree",
+                "system clock is {} s ahead of the last trusted time, after a jump or while this "
+                "node was down: retention by time lags by that much until it has been so for an "
+                "hour, and most nodes agree",
                 ahead / 1000);
-        else spdlog::info("system clock trusted again, retention by time resumed");
+        else spdlog::info("system clock trusted again, retention by time has caught up");
     }
     if (std::abs(trusted - clock_stored_) < store_clock_every_ms) return;
     clock_stored_ = trusted;
