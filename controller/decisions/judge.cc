@@ -67,6 +67,8 @@ void Judge::tick(const metadata::Image& image, Sessions& sessions, InstantMs now
         const InstantMs late_ms = interval_ms + std::max(slow_ms_, kMaxRoundTripMs);
         const bool is_late = interval_ms > 0 && silence_ms >= late_ms;
         broker.silence_ms = is_late ? silence_ms : 0;
+        // A dead broker must be neither a witness nor a stand-in while it is being fenced.
+        if (image.active(id) && sessions.is_lost(*image.broker(id))) broker.silence_ms = late_ms;
     }
     size_t in_service = 0, sick = 0;
     for (auto& [id, broker] : cases_) {

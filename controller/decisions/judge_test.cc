@@ -147,6 +147,19 @@ TEST_F(JudgeTest, ALeaderThatTwoHealthyFollowersTrailIsReplaced) {
     EXPECT_EQ(demotion(k0), "slow_network");
 }
 
+TEST_F(JudgeTest, ADeadBrokerThatIsStillBeingFencedIsNoWitness) {
+    beats[0].symptoms.trailing_followers = {{1, 1000}, {2, 1000}};
+    beats.erase(1);
+    // Each failed attempt to connect reports the loss again.
+    for (int attempt = 0; attempt < 50; ++attempt) {
+        sessions.lost({k1, 1}, now);
+        pass(200);
+    }
+    EXPECT_FALSE(sentence(k0));
+    EXPECT_EQ(demotion(k0), "");
+    EXPECT_EQ(leader(), k0);
+}
+
 TEST_F(JudgeTest, ALeaderIsNotBlamedForWhatItsFollowersExplain) {
     beats[0].symptoms.trailing_followers = {{1, 1000}, {2, 1000}};
     for (const kafka::BrokerSymptoms& symptoms :

@@ -78,8 +78,7 @@ InstantMs Sessions::heard_at(const metadata::Broker& broker) const {
 InstantMs Sessions::end_of(const metadata::Broker& broker) const {
     constexpr int64_t max_sessions = 3;
     const InstantMs heard = heard_at(broker);
-    if (const Session* session = find({broker.id, broker.epoch}); session && session->lost)
-        return heard;
+    if (is_lost(broker)) return heard;
     const InstantMs excused_until = std::min(majority_silent_at_.value_or(heard),
                                              heard + (max_sessions - 1) * options_.session_ms);
     return std::max({heard, excused_until, all_silent_at_.value_or(heard)}) + options_.session_ms;
@@ -123,6 +122,11 @@ bool Sessions::take_lost_majority(const metadata::Image& image, InstantMs now) {
 
 InstantMs Sessions::silence(const metadata::Broker& broker, InstantMs now) {
     return running(now) - heard_at(broker);
+}
+
+bool Sessions::is_lost(const metadata::Broker& broker) const {
+    const Session* session = find({broker.id, broker.epoch});
+    return session != nullptr && session->lost;
 }
 
 Withdrawal Sessions::withdrawal(const metadata::Image& image, const Broker& broker) const {

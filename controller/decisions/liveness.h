@@ -67,6 +67,9 @@ class Sessions {
     /// For how long nothing was heard of it, of the time in which this controller could have.
     base::InstantMs silence(const metadata::Broker&, base::InstantMs now);
 
+    /// Whether its process was found dead. It may still be in service, as a fencing takes steps.
+    bool is_lost(const metadata::Broker&) const;
+
     /// Counts the milliseconds in which this controller ran.
     base::InstantMs running(base::InstantMs now);
     /// For the decision on a heartbeat of a broker that shuts down.
