@@ -182,8 +182,10 @@ void find_coordinator(CallPtr call, FindCoordinatorRequest request,
             refused.push_back(no_coordinator(key, why->code, why->message));
         return reply(respond(*call, refused));
     }
+    NamedTopics topics(std::in_place);
+    if (auto topic = call->local.image->topic(topic_of(type))) topics->insert(std::move(topic));
     when_leaders_known(
-        call, replaceable_coordinators(*call, type, keys),
+        call, replaceable_coordinators(*call, type, keys), std::move(topics),
         [call, type, keys, refused = std::move(refused), reply = std::move(reply)]() mutable {
             create_and_tell(call, type, keys, std::move(refused), std::move(reply));
         });

@@ -246,12 +246,22 @@ void run_in_turn(MetadataStep step, const CallPtr& call, MetadataRequest request
                                });
 }
 
+NamedTopics named_topics(const Call& call, const MetadataRequest& request) {
+    if (wants_all(request, call.version)) return std::nullopt;
+    NamedTopics topics(std::in_place);
+    for (const auto& asked : *request.topics)
+        if (auto topic = requested_topic(*call.local.image, asked))
+            topics->insert(std::move(topic));
+    return topics;
+}
+
 void await_leaders(const CallPtr& call, MetadataRequest request, Reply<MetadataResponse> reply) {
     auto leaders = replaceable_leaders(*call, request);
     // In a second wait for its turn, a leader could fail unnoticed.
     if (leaders.empty() && in_session(*call))
         return create_and_tell(call, std::move(request), std::move(reply));
-    when_leaders_known(call, std::move(leaders),
+    auto topics = named_topics(*call, request);
+    when_leaders_known(call, std::move(leaders), std::move(topics),
                        [call, request = std::move(request), reply = std::move(reply)]() mutable {
                            run_in_turn(create_and_tell, call, std::move(request), std::move(reply));
                        });

@@ -13,27 +13,44 @@ namespace broker {
 
 namespace {
 
-std::vector<base::TopicPartition> isolated_on(const replication::Partitions& partitions,
-                                              const io::Shard& shard) {
+bool is_isolated(const replication::Partition* partition) {
+    return partition != nullptr && partition->leading() &&
+           (!partition->serving() || partition->thawed());
+}
+
+/// A broker often lacks its session because it is overloaded, and all clients then ask for their
+/// topics. So the work must not grow with the partitions of other topics.
+std::vector<base::TopicPartition> isolated_on(replication::Partitions& partitions,
+                                              const io::Shard& shard, const NamedTopics& topics) {
     std::vector<base::TopicPartition> found;
-    partitions.each(shard, [&](const auto& id, size_t, const replication::Partition* partition) {
-        if (partition == nullptr || !partition->leading()) return;
-        if (!partition->serving() || partition->thawed()) found.push_back(id);
-    });
+    if (!topics) {
+        partitions.each(shard, [&](const auto& id, size_t, const auto* partition) {
+            if (is_isolated(partition)) found.push_back(id);
+        });
+        return found;
+    }
+    for (const auto& topic : *topics)
+        for (const auto& row : topic->partitions) {
+            const base::TopicPartition id{topic->id, row->index};
+            if (&partitions.home(id) != &shard) continue;
+            const auto partition = partitions.find(id);
+            if (partition.ok() && is_isolated(*partition)) found.push_back(id);
+        }
     return found;
 }
 
-void find_isolated(const CallPtr& call, base::Function<void()> done) {
+void find_isolated(const CallPtr& call, NamedTopics topics, base::Function<void()> done) {
     if (in_session(*call)) return done();
     struct Pending {
         size_t shards;
+        const NamedTopics topics;  // all shards read it
         base::Function<void()> done;
     };
     auto& shards = call->services.shards;
-    auto pending = std::make_shared<Pending>(Pending{shards.count(), std::move(done)});
+    auto pending = std::make_shared<Pending>(shards.count(), std::move(topics), std::move(done));
     for (size_t i = 0; i < shards.count(); ++i)
         shards.at(i).post([call = call, pending, &shard = shards.at(i)]() mutable {
-            auto found = isolated_on(call->services.partitions, shard);
+            auto found = isolated_on(call->services.partitions, shard, pending->topics);
             auto& home = call->local.shard;
             home.post(
                 [call = std::move(call), pending = std::move(pending), found = std::move(found)] {
@@ -50,12 +67,14 @@ bool elections_awaited(const Call& call) {
            call.services.metadata.elections().any();
 }
 
-void when_leaders_known(const CallPtr& call, std::set<base::BrokerId> leaders,
+void when_leaders_known(const CallPtr& call, std::set<base::BrokerId> leaders, NamedTopics topics,
                         base::Function<void()> done) {
-    if (leaders.empty()) return find_isolated(call, std::move(done));
+    if (leaders.empty()) return find_isolated(call, std::move(topics), std::move(done));
     call->services.metadata.elections().when_over(
         std::move(leaders), call->local.shard,
-        [call, done = std::move(done)]() mutable { find_isolated(call, std::move(done)); });
+        [call, topics = std::move(topics), done = std::move(done)]() mutable {
+            find_isolated(call, std::move(topics), std::move(done));
+        });
 }
 
 }  // namespace broker
