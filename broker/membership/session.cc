@@ -6,8 +6,11 @@ namespace broker {
 
 void Session::answered(const Answer& answer, base::InstantMs now) {
     if (answer.sent <= revoked_at_) return;
-    // What others were given while there was no session is known only from there on.
-    if (!look(now)) awaited_ = answer.index;
+    // What others were given while there was no session is known only from there on. Later
+    // answers don't raise that index, or a broker that is always a little behind would never have
+    // a session again.
+    const bool has_lapsed = taken_out_ || (end_ > 0 && now >= end_);
+    if (has_lapsed) awaited_ = answer.index;
     awaited_ = std::max(awaited_, answer.deposed_at);
     taken_out_ = answer.taken_out;
     if (heard_of_ > 0 && now - heard_of_ >= silence(now)) {

@@ -75,6 +75,18 @@ TEST_F(SessionTest, WhoHadNoneHasOneOnceItKnowsWhatItMissed) {
     EXPECT_EQ(session.end(), now + 9000);
 }
 
+TEST_F(SessionTest, ABrokerThatStaysBehindNeedsOnlyWhatItMissed) {
+    answer({.index = 5});
+    now += 9000;
+    answer({.index = 100});
+    now += 500;
+    answer({.index = 200});
+    EXPECT_FALSE(session.caught_up_to(99));
+    EXPECT_FALSE(session.look(now));
+    EXPECT_TRUE(session.caught_up_to(100));
+    EXPECT_TRUE(session.look(now));
+}
+
 TEST_F(SessionTest, WhoIsOutOfServiceHasNone) {
     answer({.index = 5});
     answer({.index = 6, .taken_out = true});
