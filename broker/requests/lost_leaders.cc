@@ -27,12 +27,13 @@ bool may_have_led(base::BrokerId id, const metadata::Partition& p) {
 
 std::shared_ptr<const std::set<base::TopicId>> topics_led_by(const metadata::Image& image,
                                                              base::BrokerId leader) {
-    auto topics = std::make_shared<std::set<base::TopicId>>();
+    std::vector<base::TopicId> ids;
     for (const auto& [name, topic] : image.topics())
         if (std::ranges::any_of(topic->partitions,
                                 [&](const auto& p) { return may_have_led(leader, *p); }))
-            topics->insert(topic->id);
-    return topics;
+            ids.push_back(topic->id);
+    std::ranges::sort(ids);  // a set is built from a sorted range in linear time
+    return std::make_shared<const std::set<base::TopicId>>(ids.begin(), ids.end());
 }
 
 }  // namespace
