@@ -5,6 +5,7 @@
 segments    one node with 512 MiB and 4,096 descriptors stores 1,000, 10,000 and 100,000 segments, and restarts
 clients     one node with 512 MiB serves crowds that read slowly, wait, or send all they can
 controller  three nodes create 100,000 partitions, lose a broker and the controller, and get them back
+topics      the same with a topic for each partition
 
 The first two need root. The table goes to standard output and to BUILD/bench/size.json.
 """
@@ -37,6 +38,7 @@ HTTP_PORTS = 100  # offset from the client ports
 IDLE_SECONDS = 25  # a segment is closed within two rounds of maintenance, and the heap is trimmed afterwards
 SEGMENTS_PER_SECOND = 1000  # new segments take memory until maintenance, so each size gets the same rate
 PATIENCE_SECONDS = 300
+PARTITIONS_PER_TOPIC = {"controller": 10, "topics": 1}  # by part
 TURN_METRIC = "moldau_controller_longest_turn_cpu_seconds"
 
 Row = dict[str, float]
@@ -144,8 +146,14 @@ def highest(nodes: Moldau, name: str) -> float:
                 if line.startswith(name + " ")), default=float("nan"))
 
 
-def controller(nodes: Moldau, scale: int, record: Record) -> None:
-    topics = [f"shop.orders.{i}" for i in range(10_000 // scale)]
+def lost_sessions(nodes: Moldau) -> int:
+    return sum(nodes.log(node).count("session lost") for node in ALL)
+
+
+def controller(nodes: Moldau, partitions: int, scale: int, record: Record) -> None:
+    """Each topic has that many partitions."""
+    topics = [f"shop.orders.{i}" for i in range(100_000 // partitions // scale)]
+    per_request = 5000 // partitions
 
     @contextlib.contextmanager
     def step(label: str) -> Iterator[None]:
@@ -153,10 +161,11 @@ def controller(nodes: Moldau, scale: int, record: Record) -> None:
         yield
         seconds = time.monotonic() - began
         largest = max(usage.memory_bytes(nodes.pid(node), "VmRSS") for node in nodes.processes)
-        record(label, {"s": seconds, "controller's turn ms": 1000 * highest(nodes, TURN_METRIC),
-                       "shard's turn ms": 1000 * highest(nodes, "moldau_longest_turn_cpu_seconds"),
-                       "controller epoch": max(nodes.client(node).quorum()[1] for node in nodes.processes),
-                       "largest node MB": largest / 1e6})
+        record(f"{len(topics):,} topics: {label}",
+               {"s": seconds, "controller's turn ms": 1000 * highest(nodes, TURN_METRIC),
+                "shard's turn ms": 1000 * highest(nodes, "moldau_longest_turn_cpu_seconds"),
+                "controller epoch": max(nodes.client(node).quorum()[1] for node in nodes.processes),
+                "sessions lost": lost_sessions(nodes), "largest node MB": largest / 1e6})
 
     def await_in_sync(via: int, replicas: int) -> None:
         def is_done() -> bool:
@@ -170,9 +179,10 @@ def controller(nodes: Moldau, scale: int, record: Record) -> None:
         nodes.add_properties(node, f"http.listener={nodes.host(node)}:{nodes.port(node) + HTTP_PORTS}\n")
     nodes.start()
     active = healthy(nodes)
-    with step(f"create {10 * len(topics):,} partitions, 5,000 a request"):
-        for first in range(0, len(topics), 500):
-            if set(nodes.client(active).create_topics(topics[first:first + 500], 10, 3, 60_000)) != {NONE}:
+    with step(f"create {partitions * len(topics):,} partitions, 5,000 a request"):
+        for first in range(0, len(topics), per_request):
+            names = topics[first:first + per_request]
+            if set(nodes.client(active).create_topics(names, partitions, 3, 60_000)) != {NONE}:
                 raise RuntimeError("a topic was not created")
         await_in_sync(active, 3)
     with step("Metadata of all topics"):
@@ -213,9 +223,10 @@ class Bench(Benchmark):
             if self.wants(part.__name__):
                 node = SmallNode(program, folder, self.port, ids=[0])
                 self.guarded(node, part.__name__, functools.partial(self.in_container, part, node))
-        if self.wants("controller"):
-            nodes = Moldau(program, folder, self.port)
-            self.guarded(nodes, "controller", lambda: controller(nodes, self.scale(), self.record))
+        for name, partitions in PARTITIONS_PER_TOPIC.items():
+            if self.wants(name):
+                nodes = Moldau(program, folder, self.port)
+                self.guarded(nodes, name, functools.partial(controller, nodes, partitions, self.scale(), self.record))
         return self.result
 
 
@@ -224,7 +235,7 @@ def described(row: Row) -> str:
 
 
 def main() -> int:
-    options = arguments.read(arguments.parser(__doc__, ["segments", "clients", "controller"]))
+    options = arguments.read(arguments.parser(__doc__, ["segments", "clients", *PARTITIONS_PER_TOPIC]))
     result = Bench(options).run()
     print("\n".join(["| Step | Figures |", "|---|---|",
                      *(f"| {label} | {described(row)} |" for label, row in result["rows"].items())]))
