@@ -96,6 +96,8 @@ void BackgroundRate::slow_down(double used) {
     const double harmful = std::min(used, rate_);
     safe_rate_ = harmful * 3 / 4;
     rate_ = std::max(harmful / 2, min_rate_);
+    // Produces stay slow while their queue drains. Repair must not halve again for that.
+    if (work_ == Work::repair) slow_intervals_ = 0;
 }
 
 void BackgroundRate::speed_up(double used) {

@@ -140,6 +140,13 @@ TEST(RepairRateTest, ReachesTheSpeedOfADiskWithinTwoSeconds) {
     EXPECT_GE(rate_beside_hiccups(rate, 4, 8), 500 * kMiB);
 }
 
+TEST(RepairRateTest, HalvesOnlyOnceWhileTheQueueOfProducesDrains) {
+    BackgroundRate rate(BackgroundRate::Work::repair);
+    const int64_t harmful = rate_beside_hiccups(rate, 4, 8);
+    for (int i = 0; i < 5; ++i) rate.update({250, 100, 40'000, rate.bytes_per_s().value_or(0) / 4});
+    EXPECT_EQ(rate.bytes_per_s(), harmful / 2);
+}
+
 TEST(RepairRateTest, YieldsToLastingHarmDownToItsHigherFloor) {
     BackgroundRate rate(BackgroundRate::Work::repair);
     rate_beside_hiccups(rate, 4, 8);
