@@ -9,7 +9,7 @@ from tests.harness.ports import free_port, http_port
 from tests.harness.waiting import wait_until
 from tests.support.batches import batch
 from tests.support.calls import create_on, end_offset, fetch, leaders, metadata, produce
-from tests.support.wire import Connection
+from tests.support.wire import Body, Connection
 
 TOPIC = "events"
 OUT_OF_RANGE, UNKNOWN_TOPIC, NOT_LEADER = 1, 3, 6
@@ -38,6 +38,17 @@ def nodes(tmp_path):
     started.end()
 
 
+def leaders_of_all_topics(client):
+    """In version 0, an empty list requests all topics."""
+    def leader(row):
+        row.i16(), row.i32()
+        return (row.i32(), row.array(lambda r: r.i32()), row.array(lambda r: r.i32()))[0]
+
+    response = client.call(Body("Metadata", 0).length(0))
+    response.array(lambda broker: (broker.i32(), broker.string(), broker.i32()))
+    return {name: found for _, name, found in response.array(lambda t: (t.i16(), t.string(), t.array(leader)))}
+
+
 def test_readers_start_while_the_controller_is_down(nodes):
     for broker in (1, 2):
         nodes.wait_for_log(broker, "\nready")
@@ -58,3 +69,4 @@ def test_readers_start_while_the_controller_is_down(nodes):
         wait_until(lambda: end_offset(client, TOPIC)[0] != 0, "it may have been replaced")
         assert produce(client, TOPIC, batch(b"c"), acks=1)[0] == NOT_LEADER
         assert leaders(client, TOPIC) == {0: -1}
+        assert leaders_of_all_topics(client)[TOPIC] == [-1]
