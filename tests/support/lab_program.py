@@ -20,7 +20,9 @@ def usual_faults(beginning: str) -> str:
     paragraphs = [paragraph for name in ("program", "registry")
                   for paragraph in (ROOT / f"cli/lab/scenario/{name}.lab").read_text(encoding="utf-8").split("\n\n")]
     chosen, = (paragraph for paragraph in paragraphs if paragraph.startswith("# " + beginning))
-    return f"wait until processed\n{chosen}\n"
+    # The first wait ends with the first input. The second gives every partition an output, because the lab excuses
+    # the records that are missing before a partition's first one.
+    return f"wait until processed\nwait until processed\n{chosen}\n"
 
 
 def lab_test(folder: pathlib.Path, program: Sequence[object], *options: object,
