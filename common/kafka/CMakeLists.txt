@@ -25,4 +25,4 @@ moldau_test(kafka_test
     SOURCES
         consumer_protocol_test.cc errors_test.cc golden_test.cc header_test.cc negotiation_test.cc rights_test.cc
         backup_status_test.cc fault_rule_test.cc group_description_test.cc round_trip_test.cc wire_test.cc
-    DEPS kafka kafka_any_message nlohmann_json::nlohmann_json)
+    DEPS kafka kafka_any_message regex nlohmann_json::nlohmann_json)

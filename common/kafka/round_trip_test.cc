@@ -3,9 +3,9 @@
 
 #include <cstddef>
 #include <random>
-#include <regex>
 #include <string>
 
+#include "common/base/regex.h"
 #include "common/kafka/testing/any_message.h"
 
 namespace kafka {
@@ -44,13 +44,15 @@ TEST(RoundTrip, EveryVersionOfEveryMessageComesBackEqual) {
 }
 
 TEST(RoundTrip, EveryTruncatedPrefixIsRefusedWithItsPath) {
-    const std::regex expected(R"(([a-z_0-9]+(\[\d+\])?(\.[a-z_0-9]+(\[\d+\])?)*: )?truncated.*)");
+    const auto expected =
+        base::Regex::compile(R"(([a-z_0-9]+(\[\d+\])?(\.[a-z_0-9]+(\[\d+\])?)*: )?truncated.*)");
+    ASSERT_TRUE(expected.ok()) << expected.status();
     for_each_version([&](const MessageType& type, Version v) {
         for (uint64_t seed = 0; seed < 3; ++seed) {
             const Encoded out = type.encode(type.filled(seed, v), v);
             for (size_t n = 0; n < out.bytes.size(); ++n) {
                 const std::string why = decode_error(type, base::View(out.bytes).first(n), v);
-                ASSERT_TRUE(std::regex_match(why, expected)) << "first " << n << ": " << why;
+                ASSERT_TRUE(expected->matches_whole(why)) << "first " << n << ": " << why;
             }
         }
     });
