@@ -5,9 +5,12 @@ import contextlib
 import sys
 import threading
 
+import grpc
 import pytest
+from moldau.links import Links
 
 from tests import python_producer_fixtures
+from tests.harness.waiting import wait_until
 from tests.python_client_fakes import Leader, run
 
 connect = python_producer_fixtures.connect
@@ -102,3 +105,19 @@ threading.Thread(target=late).start()
 def test_records_may_be_sent_until_the_program_has_ended():
     """By a thread that outlives the main thread, and by atexit functions."""
     assert run(LATE).split() == ["thread"] * 6 + ["exit"] * 2
+
+
+def test_a_channel_is_closed_though_another_thread_was_still_opening_it(monkeypatch):
+    links, open_channel = Links("127.0.0.1:1", None), grpc.insecure_channel
+    closer = threading.Thread(target=links.close)
+
+    def open_during_close(*arguments):
+        closer.start()
+        wait_until(lambda: not links.close.alive, "close() has begun")
+        return open_channel(*arguments)
+
+    monkeypatch.setattr(grpc, "insecure_channel", open_during_close)
+    channel = links.channel("127.0.0.1:1")
+    closer.join()
+    with pytest.raises(ValueError, match="closed"):
+        channel.unary_unary("/any")(b"", timeout=0)

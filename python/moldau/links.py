@@ -62,8 +62,10 @@ def _error_of(address: str, failure: Any) -> Error:
     return Error(errors.INVALID_REQUEST, details)
 
 
-def _close(channels: dict[Any, Any]) -> None:
-    for channel in list(channels.values()):
+def _close(channels: dict[Any, Any], lock: threading.RLock) -> None:
+    with lock:  # another thread may be adding one
+        opened = list(channels.values())
+    for channel in opened:
         channel.close()
 
 
@@ -79,7 +81,7 @@ class Links:
         self._channels: dict[tuple[str, int, tls.Keys | None], Any] = {}
         self._speaks_kafka: dict[str, bool] = {}  # by bootstrap address, once probed
         self.inherited = False  # by a forked child
-        self.close = weakref.finalize(self, _close, self._channels)
+        self.close = weakref.finalize(self, _close, self._channels, self._lock)
 
     def check_not_inherited(self) -> None:
         if self.inherited:
@@ -93,8 +95,9 @@ class Links:
 
     def channel(self, address: str, number: int = 0) -> Any:
         """Brokers serve 256 concurrent calls per connection, so a client with more uses several numbered ones."""
-        self.check_open()
+        self.check_not_inherited()
         with self._lock:
+            self.check_open()
             key = address, number, self._keys
             if key not in self._channels:
                 _in_use.add(self)
