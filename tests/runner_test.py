@@ -50,6 +50,12 @@ def test_a_failed_test_is_named(tmp_path):
     assert run(tmp_path, Kind.PYTEST, *PYTEST, "test_a.py", cwd=tmp_path).count == Count(1, ["j: test_a.test_bad"])
 
 
+def test_the_thread_that_crashed_is_shown_first(tmp_path):
+    (tmp_path / "test_a.py").write_text("import ctypes\ndef test_crash(): ctypes.string_at(0)\n")
+    output = run(tmp_path, Kind.PYTEST, *PYTEST, "test_a.py", cwd=tmp_path).output
+    assert re.match(r"Current thread .*\n.* in string_at\n.* in test_crash\n", output), output
+
+
 def test_a_hung_job_is_killed(tmp_path):
     outcome = run(tmp_path, Kind.PROGRAM, "sleep", "1000", timeout_seconds=0.2)
     assert outcome.count.failed and "killed after its timeout" in outcome.output

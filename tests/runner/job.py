@@ -4,6 +4,7 @@ import dataclasses
 import enum
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -64,10 +65,15 @@ def run(job: Job, reports: pathlib.Path, environment: Mapping[str, str]) -> Outc
     if seconds >= job.timeout_seconds:
         output += f"{job.name} was killed after its timeout of {job.timeout_seconds:g} s\n"
     if count.failed:
-        output += f"The temporary files of {job.name} are in {scratch}\n"
+        output = f"{_crashed_thread(output)}{output}The temporary files of {job.name} are in {scratch}\n"
     else:
         shutil.rmtree(scratch, ignore_errors=True)
     return Outcome(count, output, seconds, usage.ru_utime + usage.ru_stime)
+
+
+def _crashed_thread(output: str) -> str:
+    """Returns the stacks of the thread in which Python crashed. Python prints them among those of all others."""
+    return "".join(re.findall(r"^Current thread.*\n(?:  .*\n)+", output, re.MULTILINE))
 
 
 def _count(job: Job, report: pathlib.Path, output: str, exit_code: int) -> results.Count:
