@@ -7,6 +7,7 @@
 
 #include "common/config/bucket_options.h"
 #include "common/config/view.h"
+#include "replication/unknown_producers.h"
 
 namespace broker {
 
@@ -20,8 +21,8 @@ struct MemoryShare {
     uint64_t of(uint64_t limit_bytes) const { return std::max(limit_bytes / divisor, minimum); }
 };
 
-/// Together they take about 70 % of the limit. The rest is for partitions, groups and the page
-/// cache.
+/// Together they take about 70 % of the limit. The rest is for producers, partitions, groups and
+/// the page cache.
 constexpr MemoryShare memory_shares[] = {
     {"queued.max.request.bytes", 16, 1 << 20},  // all shares of broker::Memory are 4 times this
     {config::bucket_cache_bytes, 8, 32 << 20},
@@ -54,6 +55,8 @@ std::vector<std::string> options_beyond_memory_limit(uint64_t limit_bytes,
     return out;
 }
 
+uint64_t producer_bytes_for_memory_limit(uint64_t limit_bytes) { return limit_bytes / 6; }
+
 std::optional<kafka::Degradation> memory_shortage(uint64_t used_bytes, uint64_t limit_bytes) {
     constexpr uint64_t max_percent = 80;
     if (limit_bytes == 0 || used_bytes <= limit_bytes / 100 * max_percent) return std::nullopt;
@@ -63,6 +66,17 @@ std::optional<kafka::Degradation> memory_shortage(uint64_t used_bytes, uint64_t 
         .directory = {},
         .message = std::format("it uses over {} % of its memory limit of {} MiB", max_percent,
                                limit_bytes >> 20)};
+}
+
+std::optional<kafka::Degradation> producer_memory_shortage(base::TimestampMs newest_forgotten,
+                                                           base::TimestampMs now) {
+    if (now - newest_forgotten >= replication::UnknownProducers::watched_ms) return std::nullopt;
+    return kafka::Degradation{
+        .cause = kafka::Degradation::low_memory,
+        .directory = {},
+        .message =
+            "it has too many producer ids, and forgets some that wrote in the last six "
+            "minutes; a retry by one of those would be stored twice"};
 }
 
 }  // namespace broker

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/time.h"
 #include "common/config/dynamic_configs.h"
 #include "common/kafka/messages/degradation.h"
 
@@ -17,8 +18,16 @@ config::Configs defaults_for_memory_limit(uint64_t limit_bytes, const config::Co
 std::vector<std::string> options_beyond_memory_limit(uint64_t limit_bytes,
                                                      const config::Configs& configured);
 
-/// Reports a node whose heap nears its limit, which is 0 if it has none. Replicas, groups and
-/// producer ids are in no share, so nothing else bounds them.
+/// The size of the storage::ProducerBudget under this memory limit.
+uint64_t producer_bytes_for_memory_limit(uint64_t limit_bytes);
+
+/// Reports a node whose heap nears its limit, which is 0 if it has none. Replicas and groups are in
+/// no share, so nothing else bounds them.
 std::optional<kafka::Degradation> memory_shortage(uint64_t used_bytes, uint64_t limit_bytes);
+
+/// Reports a node that has forgotten a producer which may still retry. `newest_forgotten` is that
+/// of the storage::ProducerBudget.
+std::optional<kafka::Degradation> producer_memory_shortage(base::TimestampMs newest_forgotten,
+                                                           base::TimestampMs now);
 
 }  // namespace broker

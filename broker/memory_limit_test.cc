@@ -35,5 +35,12 @@ TEST(MemoryLimit, ANodeNearItsLimitIsDegraded) {
               "it uses over 80 % of its memory limit of 512 MiB");
 }
 
+TEST(MemoryLimit, ANodeIsDegradedWhileAForgottenProducerMayStillRetry) {
+    constexpr base::TimestampMs wrote_at = 1'800'000'000'000;
+    EXPECT_EQ(producer_memory_shortage(-1, wrote_at), std::nullopt);
+    EXPECT_NE(producer_memory_shortage(wrote_at, wrote_at + 359'000), std::nullopt);
+    EXPECT_EQ(producer_memory_shortage(wrote_at, wrote_at + 360'000), std::nullopt);
+}
+
 }  // namespace
 }  // namespace broker

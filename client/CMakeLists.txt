@@ -64,6 +64,7 @@ moldau_test(client_test
         producer/batch_test.cc producer/producer_test.cc producer/send_queue_test.cc producer/transaction_test.cc
         wire/messages_test.cc
         ${CMAKE_SOURCE_DIR}/common/security/identity/key_fixture.cc
+        ${CMAKE_SOURCE_DIR}/storage/producer_budget.cc
         ${CMAKE_SOURCE_DIR}/storage/producer_states.cc ${CMAKE_SOURCE_DIR}/storage/producers.cc
     DEPS client_parts client_common proto_services absl::flat_hash_map
     THREADS)

@@ -9,7 +9,7 @@ moldau_library(storage
         journal/journaled_files.cc journal/space.cc journal/write_out.cc large_snapshots.cc lineage.cc log_compaction.cc log_repair.cc
         lost_records.cc partition_log.cc partition_log_cut.cc partition_log_journal.cc
         partition_log_start.cc partition_log_read.cc
-        partition_log_rows.cc producer_states.cc producers.cc recovery.cc recovery_state.cc retention.cc
+        partition_log_rows.cc producer_budget.cc producer_states.cc producers.cc recovery.cc recovery_state.cc retention.cc
         future_log.cc log_copy.cc log_copy_cutover.cc log_move.cc read_ahead.cc segment_read_ahead.cc
         scan.cc scrub.cc segment.cc segment_walk.cc shared_sync.cc torn.cc transactions.cc
         journal/journal_file.cc journal/journal_growth.cc journal/marker.cc journal/restore.cc journal/side_reader.cc
@@ -34,7 +34,7 @@ moldau_test(storage_test
         log_copy_test.cc log_move_test.cc retention_test.cc scrub_test.cc shared_sync_test.cc transactions_test.cc
         journal/journaled_files_test.cc journal/write_out_test.cc invariants_test.cc read_ahead_test.cc
         journal/wipe_test.cc many_segments_test.cc packed_rows_test.cc segment_list_test.cc
-        snapshot_offsets_test.cc
+        producer_budget_test.cc snapshot_offsets_test.cc
     DEPS storage)
 
 moldau_test(log_sim

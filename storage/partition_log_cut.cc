@@ -99,6 +99,7 @@ base::Status PartitionLog::cut_segments(size_t segment, const SegmentCut& cut) {
 
 /// From the newest snapshot at or below `end`, and the headers of what was appended after it.
 base::Status PartitionLog::restore_producers(base::Offset end) {
+    producers_.release_budget();
     Producers from;
     EndedTransactions ended;
     base::Offset at = segments_.outline(0).base;

@@ -117,6 +117,19 @@ void ProducerStates::erase_some(size_t limit,
     erase_from_ = chunk < slots_.size() ? slots_[chunk].first : base::ProducerId{0};
 }
 
+std::vector<const ProducerState*> ProducerStates::sample(size_t count) const {
+    count = std::min(count, size_);
+    std::vector<const ProducerState*> out;
+    out.reserve(count);
+    for (size_t i = 0; i < count; ++i) {
+        // The quotient picks the chunk, and the remainder the entry in it.
+        const size_t position = i * slots_.size();
+        const auto& in = entries(position / count);
+        out.push_back(&in[position % count * in.size() / count].second);
+    }
+    return out;
+}
+
 void ProducerStates::each_unshared(const ProducerStates& other,
                                    const std::function<void(const Entry&)>& visit) const {
     for (const Slot& slot : slots_) {

@@ -83,6 +83,10 @@ class ProducerStates {
     /// Examines about `limit` entries from where the last call stopped, and erases those that
     /// match. After the last entry the next call starts with the first.
     void erase_some(size_t limit, const std::function<bool(const ProducerState&)>& matches);
+    /// Makes the next erase_some() begin with the first entry.
+    void rewind() { erase_from_ = base::ProducerId{0}; }
+    /// Returns up to `count` states, spread evenly over the ids. They are valid until a change.
+    std::vector<const ProducerState*> sample(size_t count) const;
     /// Visits every entry, except those in chunks that are shared with `other`.
     void each_unshared(const ProducerStates& other,
                        const std::function<void(const Entry&)>& visit) const;

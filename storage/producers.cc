@@ -13,6 +13,7 @@ namespace {
 constexpr uint8_t plain_format = 1;
 constexpr uint8_t coordinators_format = 2;
 constexpr uint8_t promoted_format = 4;  // in a snapshot row, 3 precedes the name of a file
+constexpr size_t examined_per_new_producer = 64;
 constexpr int16_t last_producer_epoch = std::numeric_limits<int16_t>::max();
 
 bool follows(int32_t last, int32_t first) {
@@ -44,6 +45,22 @@ kafka::Error reused_sequence(const Producers::Claim& claim) {
     return refusal(kafka::ErrorCode::unknown_producer_id, claim.id,
                    "sequence " + std::to_string(claim.first_sequence) +
                        " belongs to a transaction that has ended; abort and retry");
+}
+
+/// Orders producers by their last write. Offsets come first, because they survive a restart and no
+/// client chooses them. A producer without batches has no retry to recognize.
+std::pair<base::Offset, base::TimestampMs> recency_of(const ProducerState& state) {
+    return {state.batches.empty() ? -1 : state.batches.back().last_offset, state.last_timestamp};
+}
+
+/// Estimates the recency that an eighth of the producers are below.
+auto recency_of_oldest_eighth(const ProducerStates& states) {
+    constexpr size_t sample_size = 64;
+    auto sample = states.sample(sample_size);
+    const auto recency = [](const ProducerState* state) { return recency_of(*state); };
+    const auto eighth = sample.begin() + std::ssize(sample) / 8;
+    std::ranges::nth_element(sample, eighth, {}, recency);
+    return recency(*eighth);
 }
 
 }  // namespace
@@ -115,6 +132,7 @@ std::optional<kafka::Error> Producers::refuse(const kafka::TransactionMarker& ma
 }
 
 void Producers::record(const Claim& claim, const ProducerBatch& batch, base::TimestampMs now) {
+    const size_t known = states_.size();
     ProducerState& state = states_[claim.id];
     if (claim.epoch != state.epoch) {
         state.epoch = claim.epoch;
@@ -128,10 +146,12 @@ void Producers::record(const Claim& claim, const ProducerBatch& batch, base::Tim
         state.current_transaction_start = batch.first_offset;
         open_.insert(batch.first_offset);
     }
+    if (states_.size() > known) forget_oldest(examined_per_new_producer);
 }
 
 base::Offset Producers::record_marker(const kafka::TransactionMarker& marker,
                                       base::TimestampMs timestamp, base::TimestampMs now) {
+    const size_t known = states_.size();
     ProducerState& state = states_[marker.producer];
     if (marker.producer_epoch != state.epoch) {
         state.epoch = marker.producer_epoch;
@@ -142,6 +162,7 @@ base::Offset Producers::record_marker(const kafka::TransactionMarker& marker,
     state.seen = std::max(state.seen, now);
     const auto first = std::exchange(state.current_transaction_start, -1);
     open_.erase(first);
+    if (states_.size() > known) forget_oldest(examined_per_new_producer);
     return first;
 }
 
@@ -180,9 +201,35 @@ void Producers::expire(base::TimestampMs now, int64_t expiration_ms) {
         const auto last = std::max(state.last_timestamp, state.seen);
         return state.current_transaction_start < 0 && now - last >= expiration_ms;
     });
+    forget_oldest(max_expired_at_once);
+}
+
+bool Producers::forget_oldest(size_t limit) {
+    const size_t before = states_.size();
+    usage_.set(before);
+    if (!usage_.is_excessive()) return false;
+    const auto cutoff = recency_of_oldest_eighth(states_);
+    base::TimestampMs newest = -1;
+    states_.erase_some(limit, [&](const ProducerState& state) {
+        if (state.current_transaction_start >= 0 || recency_of(state) > cutoff) return false;
+        // After a start, only its records tell when a producer last wrote.
+        const auto wrote_at =
+            state.seen == loaded_at_ ? std::min(state.seen, state.last_timestamp) : state.seen;
+        if (!state.batches.empty()) newest = std::max(newest, wrote_at);
+        return true;
+    });
+    ProducerBudget::of_process().note_forgotten(newest);
+    usage_.set(states_.size());
+    return states_.size() < before;
+}
+
+void Producers::fit_budget() {
+    do states_.rewind();
+    while (forget_oldest(states_.size()));
 }
 
 void Producers::touch(base::TimestampMs now) {
+    loaded_at_ = now;
     for (const auto& [id, state] : ProducerStates(states_)) touch(id, now);
 }
 

@@ -12,6 +12,7 @@
 #include "common/base/time.h"
 #include "common/kafka/errors.h"
 #include "common/kafka/records/markers.h"
+#include "storage/producer_budget.h"
 #include "storage/producer_states.h"
 
 namespace storage {
@@ -37,7 +38,8 @@ constexpr bool is_later_sequence(int32_t sequence, int32_t than) {
 }
 
 /// What every idempotent producer wrote last to one partition, and the transactions that are open
-/// there. A function of the log's content, apart from expiry; pure. Cheap to copy.
+/// there. A function of the log's content, apart from expiry and from the ProducerBudget, which
+/// makes it forget the producers that wrote longest ago. Cheap to copy.
 class Producers {
   public:
     static constexpr size_t max_expired_at_once = 32'768;
@@ -88,6 +90,10 @@ class Producers {
     /// them.
     void touch(base::TimestampMs now);
     void touch(const Producers& before);
+    /// Forgets all producers that the budget has no room for. It takes long if there are many.
+    void fit_budget();
+    /// Leaves the room of these producers to those that are about to replace them.
+    void release_budget() { usage_.set(0); }
 
     const ProducerStates& states() const { return states_; }
 
@@ -99,12 +105,17 @@ class Producers {
 
   private:
     void touch(base::ProducerId, base::TimestampMs now);
+    /// If the budget is short, examines about `limit` producers and forgets the oldest of them.
+    /// Returns whether it forgot any.
+    bool forget_oldest(size_t limit);
     static kafka::Outcome<std::optional<ProducerBatch>> check_sequence(const ProducerState&,
                                                                        const Claim&);
 
     ProducerStates states_;
     std::set<base::Offset> open_;  // where the open transactions began
     base::LeaderEpoch promotion_epoch_ = -1;
+    base::TimestampMs loaded_at_ = -1;  // the argument of touch()
+    ProducerBudget::Usage usage_;
 };
 
 }  // namespace storage

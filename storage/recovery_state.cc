@@ -31,6 +31,7 @@ base::Status Recovery::rebuild_state() {
         changed_ = true;
     }
     RETURN_IF_ERROR(out_.ended.aborted.find_oldest(*place_.store, place_.id));
+    out_.producers.fit_budget();
     out_.producers.touch(now_);
     RETURN_IF_ERROR(replay(segment, position));
     out_.start = was_.start;

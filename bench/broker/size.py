@@ -4,10 +4,11 @@
 
 segments    one node with 512 MiB and 4,096 descriptors stores 1,000, 10,000 and 100,000 segments, and restarts
 clients     one node with 512 MiB serves crowds that read slowly, wait, or send all they can
+producers   one node with 512 MiB gets 3 million producer ids in 10 partitions, and restarts
 controller  three nodes create 100,000 partitions, lose a broker and the controller, and get them back
 topics      the same with a topic for each partition
 
-The first two need root. The table goes to standard output and to BUILD/bench/size.json.
+The first three need root. The table goes to standard output and to BUILD/bench/size.json.
 """
 
 import contextlib
@@ -20,6 +21,7 @@ import urllib.request
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from bench.broker import floods
 from bench.common import arguments
 from bench.common.benchmark import Benchmark
 from bench.common.memory_cap import MemoryCap
@@ -134,6 +136,37 @@ def clients(node: SmallNode, cap: MemoryCap, scale: int, record: Record) -> None
         time.sleep(2)
 
 
+def producers(node: SmallNode, cap: MemoryCap, scale: int, record: Record) -> None:
+    """Each id writes once. Before each round, one more producer writes, and its retry after it must be recognized."""
+    topics, per_round, rounds = [f"flooded-{i}" for i in range(10)], 20_000, 15 // scale
+
+    def write(sequence: int) -> tuple[int, int]:
+        with Connection(node.port(0)) as client:
+            error, offset = calls.produce(client, topics[0], batch(b"value", producer=(2**24, 0, sequence)))
+        return error, offset
+
+    def check_retry(sequence: int, first: tuple[int, int]) -> None:
+        again = write(sequence)
+        if first[0] != NONE or again != first:
+            raise RuntimeError(f"the steady producer's batch {sequence} got {first}, and its retry {again}")
+
+    node.start_in(cap)
+    for topic in topics:
+        node.create(topic, 1)
+    for done in range(rounds):
+        first = write(done)
+        for topic in topics:
+            floods.add_producers(topic, node.port(0), range(done * per_round, (done + 1) * per_round))
+        check_retry(done, first)
+        if done + 1 in (rounds // 5, rounds):
+            record(f"{(done + 1) * per_round * len(topics):,} producer ids", node.footprint())
+    first = write(rounds)
+    node.kill(0)
+    seconds = node.start_in(cap)
+    check_retry(rounds, first)
+    record("producer ids after kill -9", node.footprint() | {"start s": seconds})
+
+
 def scrape(nodes: Moldau, node: int) -> str:
     url = f"http://{nodes.host(node)}:{nodes.port(node) + HTTP_PORTS}/metrics"
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=60) as page:
@@ -219,7 +252,7 @@ class Bench(Benchmark):
 
     def run(self) -> dict[str, Any]:
         program, folder = self.options.build / "moldau", self.folder / self.name
-        for part in (segments, clients):
+        for part in (segments, clients, producers):
             if self.wants(part.__name__):
                 node = SmallNode(program, folder, self.port, ids=[0])
                 self.guarded(node, part.__name__, functools.partial(self.in_container, part, node))
@@ -235,7 +268,7 @@ def described(row: Row) -> str:
 
 
 def main() -> int:
-    options = arguments.read(arguments.parser(__doc__, ["segments", "clients", *PARTITIONS_PER_TOPIC]))
+    options = arguments.read(arguments.parser(__doc__, ["segments", "clients", "producers", *PARTITIONS_PER_TOPIC]))
     result = Bench(options).run()
     print("\n".join(["| Step | Figures |", "|---|---|",
                      *(f"| {label} | {described(row)} |" for label, row in result["rows"].items())]))

@@ -144,8 +144,8 @@ Section of_clients() {
              {"budget"},
              "The shares of the memory for clients, which follow queued.max.request.bytes: "
              "\"requests\", \"slow_requests\", \"forwarded\", \"responses\", \"received\", "
-             "\"read_ahead\", "
-             "\"pipelines\", \"fetches\" and \"fetch_sessions\".",
+             "\"read_ahead\", \"pipelines\", \"fetches\" and \"fetch_sessions\". A node with a "
+             "memory limit also has \"producers\", for the states of idempotent producers.",
              [](const Scrape& s, Samples& to) {
                  for (const auto& one : s.memory) to.add(one.bytes, {one.budget});
              }},

@@ -9,6 +9,7 @@
 #include "broker/services.h"
 #include "common/io/process.h"
 #include "replication/partitions.h"
+#include "storage/producer_budget.h"
 
 namespace broker {
 
@@ -191,6 +192,9 @@ metrics::Observed Monitor::Core::observed(const Metrics::Answers& answers) {
         add("pipelines", services_->memory.pipelines);
         add("fetches", services_->memory.fetches);
         add("fetch_sessions", services_->memory.fetch_sessions);
+        if (const auto& producers = storage::ProducerBudget::of_process();
+            producers.size() != storage::ProducerBudget::unlimited)
+            out.memory.push_back({"producers", producers.size(), producers.used()});
         out.failed_dirs = failed_dirs(services_->partitions);
         out.cleaning = services_->partitions.cleaning();
         out.background_bytes_per_s = services_->partitions.background().bytes_per_s();

@@ -18,6 +18,7 @@
 #include "common/io/process.h"
 #include "common/io/run_on.h"
 #include "spdlog/spdlog.h"
+#include "storage/producer_budget.h"
 
 namespace broker {
 
@@ -152,6 +153,9 @@ std::vector<kafka::Degradation> Node::Parts::collect_degradations() {
                        .message = base::message(status)});
     if (auto shortage = memory_shortage(io::anonymous_bytes(), settings.memory_limit_bytes))
         out.push_back(*std::move(shortage));
+    else if (auto forgets = producer_memory_shortage(
+                 storage::ProducerBudget::of_process().newest_forgotten(), io::wall_clock()))
+        out.push_back(*std::move(forgets));
     // A dedicated controller has no clients.
     if (auto full = connections ? connections->degradation(io::monotonic_clock()) : std::nullopt)
         out.push_back(*std::move(full));
