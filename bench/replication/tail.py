@@ -16,11 +16,12 @@ import pathlib
 import subprocess
 import sys
 import types
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
+from bench.baselines import many_files
 from bench.common import arguments
-from bench.common.cloud_disk import cloud_disk
+from bench.common.disks import cloud_disk, memory_disk
 from bench.common.report import markdown_table, spread
 from bench.common.results import machine, progress, write_json
 from bench.replication.moving_replicas import MovingReplicas
@@ -42,7 +43,7 @@ MANY_SECONDS, MANY_WARM_UP_SECONDS = 40, 20
 CLIENT_WARM_UP_SECONDS = (8, 8, 8, 8, 8)
 WITHOUT_IO_URING = ("/usr/bin/python3", str(ROOT / "bench/common/without_io_uring.py"))
 STAGES = ("queue", "append", "sync", "followers", "response")
-BARE = "bare"
+BARE, BARE_JOURNAL, BARE_SWEEP = "bare", "bare-journal", "bare-sweep"
 ONE_REPLICA = "min.insync.replicas=1\n"
 
 Buckets = collections.Counter[tuple[str, float]]  # cumulative counts by stage and upper bound
@@ -55,7 +56,7 @@ class Case(NamedTuple):
     moves_replicas: bool = False
     has_io_uring: bool = True
     is_secured: bool = False
-    has_cloud_disks: bool = False
+    own_disk: Callable[[pathlib.Path], contextlib.AbstractContextManager[None]] | None = None
     replicas: int = len(ALL)
 
 
@@ -66,8 +67,13 @@ CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=
          # A third of the appends, for a machine whose cores the three nodes and the client would otherwise saturate.
          "few-unreplicated": Case(5000, settings=ONE_REPLICA, replicas=1),
          "many-unreplicated": Case(5000, 1000, settings=ONE_REPLICA, replicas=1),
-         "few-on-cloud-disks": Case(5000, has_cloud_disks=True),
-         "many-on-cloud-disks": Case(5000, 1000, has_cloud_disks=True)}
+         "few-on-cloud-disks": Case(5000, own_disk=cloud_disk),
+         "many-on-cloud-disks": Case(5000, 1000, own_disk=cloud_disk),
+         "few-in-memory": Case(5000, own_disk=memory_disk), "many-in-memory": Case(5000, 1000, own_disk=memory_disk),
+         # These have neither a disk nor a shortage of cores.
+         "few-in-memory-slower": Case(1000, own_disk=memory_disk),
+         "many-in-memory-slower": Case(1000, 1000, own_disk=memory_disk),
+         BARE_JOURNAL: Case(5000, 1000), BARE_SWEEP: Case(5000, 1000)}
 
 
 def stage_buckets() -> Buckets:
@@ -86,19 +92,23 @@ def stage_p99_ms(buckets: Buckets) -> Figures:
             for stage in STAGES if (total := buckets[stage, math.inf])}
 
 
-def measure_bare(case: Case, options: argparse.Namespace) -> Figures:
+def measure_bare(name: str, options: argparse.Namespace) -> Figures:
+    case = CASES[name]
     folders.wait_for_removals(options.build / "bench")
     os.sync()
+    if name != BARE:
+        return many_files.measure(options.build / "bench", case.rate, case.partitions, options.seconds,
+                                  sweeps=name == BARE_SWEEP)
     command = [options.build / "moldau_small_pipeline", options.build / "bench", options.seconds, "sync", case.rate]
     return dict(json.loads(subprocess.check_output(list(map(str, command)))))
 
 
 def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -> Figures:
     with contextlib.ExitStack() as disks, MonitoredNodes(options.program, options.build / "bench/tail", PORT) as nodes:
-        if case.has_cloud_disks:
-            nodes.disks = [options.build / f"bench/cloud-disk-{node}" for node in ALL]
+        if case.own_disk:
+            nodes.disks = [options.build / f"bench/disk-{node}" for node in ALL]
             for mount_point in nodes.disks:
-                disks.enter_context(cloud_disk(mount_point))
+                disks.enter_context(case.own_disk(mount_point))
         nodes.launcher = () if case.has_io_uring else WITHOUT_IO_URING
         if case.is_secured:
             nodes.security = Security(options.program, options.build / "bench/tail-keys")
@@ -162,8 +172,8 @@ def main() -> int:
     try:
         for _ in range(options.rounds):
             for name, rounds in results.items():
-                case = CASES[name]
-                rounds.append(measure_bare(case, options) if name == BARE else measure(case, options, generator))
+                is_bare = name.startswith(BARE)
+                rounds.append(measure_bare(name, options) if is_bare else measure(CASES[name], options, generator))
                 progress(f"{name}: {rounds[-1]}")
     finally:
         generator.close()

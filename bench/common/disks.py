@@ -1,4 +1,4 @@
-"""An XFS on a loop device with the write limits of a small cloud volume. It needs root and cgroup v1."""
+"""File systems that give a node a disk of its own. They need root."""
 
 import contextlib
 import os
@@ -24,7 +24,19 @@ def limit(device: str, name: str, value: int) -> None:
 
 
 @contextlib.contextmanager
+def memory_disk(mount_point: pathlib.Path) -> Iterator[None]:
+    """A tmpfs, which shows what is left of a latency without any disk."""
+    mount_point.mkdir(parents=True, exist_ok=True)
+    run("mount", "-t", "tmpfs", "-o", f"size={SIZE_BYTES}", "tmpfs", mount_point)
+    try:
+        yield
+    finally:
+        run("umount", mount_point)
+
+
+@contextlib.contextmanager
 def cloud_disk(mount_point: pathlib.Path) -> Iterator[None]:
+    """An XFS on a loop device with the write limits of a small cloud volume. It needs cgroup v1."""
     mount_point.mkdir(parents=True, exist_ok=True)
     image = mount_point.with_suffix(".image")
     with contextlib.ExitStack() as stack:
