@@ -92,7 +92,7 @@ TEST_F(PartitionTransactionsTest, CommittedReadersMayStopWaiting) {
     EXPECT_THAT(take_done(), ElementsAre("end=1-1"));
 }
 
-/// Otherwise they would wait at an offset that no longer exists.
+/// Readers that were not woken would wait at an offset that no longer exists.
 TEST_F(PartitionTransactionsTest, ADeletionWakesReadersThatWaitBelowIt) {
     write(7, 0);
     append("a", 1);

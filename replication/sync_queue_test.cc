@@ -254,7 +254,7 @@ TEST_F(SyncQueueTest, TheJournalGrowsUnlessTheDiskIsSlowOrThatHasJustFailed) {
     EXPECT_FALSE(dir->fenced());
 }
 
-/// Otherwise no sync would complete until all had, and the disk would appear stalled.
+/// If no sync completed until all had, the disk would appear stalled.
 TEST_F(SyncQueueTest, ASplitGroupCompletesPartByPart) {
     groups->max_group_size = 2;
     std::vector<int> completed;

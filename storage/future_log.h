@@ -38,7 +38,7 @@ class FutureLog {
     base::Result<uint64_t> copy(uint64_t max_bytes);
     /// Whether the last copy() has reached the end of every file.
     bool caught_up() const { return caught_up_; }
-    /// Of segments.
+    /// These count the bytes of segments.
     uint64_t copied_bytes() const;
     uint64_t missing_bytes() const;
     /// The offset up to which the log is copied; an estimate within a segment.

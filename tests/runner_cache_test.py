@@ -129,7 +129,7 @@ def test_tests_of_whole_processes_always_run(root):
 
 
 def test_programs_learn_of_the_tree_only_from_source_tree():
-    """Otherwise a test could read a file that its key lacks."""
+    """With another way into the tree, a test could read a file that its key lacks."""
     def files_with(pattern, *globs):
         return subprocess.run(["git", "grep", "-lE", pattern, "--", *globs], cwd=ROOT, capture_output=True, text=True,
                               check=False).stdout.split()

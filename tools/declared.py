@@ -64,7 +64,7 @@ class Dpkg:
         self.depends: dict[str, list[str]] = {}
         self.providers: dict[str, list[str]] = {}
         fields = "${db:Status-Status};${Package};${Essential};${Priority};${Provides};${Pre-Depends},${Depends}\n"
-        # Of alternatives, apt installs the first on a new machine.
+        # On a new machine, apt installs the first of several alternatives.
         names = re.compile(r"(?:^|,) ?([\w.+-]+)")
         for line in output_of("dpkg-query", "--show", "--showformat", fields).splitlines():
             status, package, essential, priority, provides, depends = line.split(";")

@@ -96,7 +96,7 @@ class Replica {
     }
 
   private:
-    /// Otherwise the kernel writes a gigabyte at once, and the syncs wait for seconds.
+    /// Without this, the kernel writes a gigabyte at once, and the syncs wait for seconds.
     void write_behind() {
         constexpr off_t chunk_bytes = 128 << 10;
         const off_t bytes = (size_ - written_) / chunk_bytes * chunk_bytes;

@@ -79,7 +79,7 @@ class Node:
             self.cluster("acl", "allow", user, "--operation", "all", "--resource-pattern-type", "prefixed",
                          "--topic", user, "--group", user, "--transactional-id", user, "--subject", user)
         self.cluster("user", "create", tenant.USER, stdin=f"{tenant.PASSWORD}\n")  # for the console
-        # Otherwise the cluster would grow by 10,000 topics a request, and its limits with it.
+        # Without the quota, the cluster would grow by 10,000 topics a request, and its limits with it.
         self.cluster("quota", "set", "--user", tenant.USER, "controller_mutation_rate=10")
         registry_of(self.cluster).register(f"{tenant.STRICT_TOPIC}-value", '{"pattern":"^a*$"}', "JSON")
         self.cluster("topic", "create", OTHER_TOPIC)

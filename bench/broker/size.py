@@ -174,7 +174,7 @@ def scrape(nodes: Moldau, node: int) -> str:
 
 
 def highest(nodes: Moldau, name: str) -> float:
-    """Of the running nodes."""
+    """Returns the highest value among the running nodes."""
     return max((float(line.split()[1]) for node in nodes.processes for line in scrape(nodes, node).splitlines()
                 if line.startswith(name + " ")), default=float("nan"))
 

@@ -26,7 +26,7 @@ MAX_REWARM_STEPS, MAX_REWARM_CPU_RATIO = 4, 1.15
 MAX_CREATION_SECONDS, MAX_RESTART_SECONDS = 150, 75
 MAX_STEP_SECONDS = 25  # if the producer cannot even connect
 MAX_REPEATED_RESTART_SECONDS = 15  # a slower restart is measured once
-# Of the section's time: for the measurements after a warm-up, and to report a wait that did not end.
+# A section reserves time for the measurements after a warm-up, and to report a wait that did not end.
 MEASUREMENT_RESERVE_SECONDS, REPORT_RESERVE_SECONDS = 100, 3
 
 

@@ -28,7 +28,7 @@ namespace {
 constexpr std::chrono::seconds kScheduleTick{1};
 constexpr base::InstantMs kListBackupsEveryMs = 60'000;
 constexpr base::Backoff kListBackupsBackoff{1000, kListBackupsEveryMs};
-/// Otherwise each backup of a busy cluster could take longer than the one before.
+/// Without this limit, each backup of a busy cluster could take longer than the one before.
 constexpr base::InstantMs kMaxBackupYieldMs = 120'000;
 constexpr int64_t kRetryIncompleteMs = 300'000;
 constexpr base::Backoff kScheduleBackoff{2000, 300'000};

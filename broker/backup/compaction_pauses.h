@@ -24,7 +24,7 @@ class CompactionPauses {
         ends_[request.id] = now + std::clamp(request.duration_ms, 0, max_duration_ms);
         return true;
     }
-    /// Of the last pause; 0 if there is none.
+    /// Returns when the last pause ends, or 0 if there is none.
     base::InstantMs end() const {
         base::InstantMs last = 0;
         for (const auto& [id, end] : ends_) last = std::max(last, end);

@@ -14,7 +14,7 @@ void append_all(std::vector<T>& to, const std::vector<T>& more) {
     to.insert(to.end(), more.begin(), more.end());
 }
 
-/// Of the values that were added since `before`.
+/// Returns the percentile of the values that were added since `before`.
 std::optional<int64_t> recent_percentile(base::Histogram all, const base::Histogram& before,
                                          double percent) {
     all.subtract(before);

@@ -42,7 +42,8 @@ class RackFetchTest : public testing::Test {
                                   .topic_id = TestBroker::orders,
                                   .partitions = {{.partition = 0, .partition_max_bytes = 1000}}});
         const auto response = broker.send(fetch, request).responses.at(0).partitions.at(0);
-        // Otherwise the replica itself responds, with an error, as no leader has attached it.
+        // Without a preferred replica, this one responds with an error, as no leader has attached
+        // it.
         if (response.preferred_read_replica >= 0) {
             EXPECT_EQ(response.error_code, kafka::ErrorCode::none);
         }

@@ -58,7 +58,7 @@ struct Copier::Report {
     bool in_cut_over = false;
     std::vector<CopyEvent> events = {};
     std::vector<kafka::ReportCopiesRequest::Progress> progress = {};
-    /// Of the current link.
+    /// These describe the current link.
     size_t errors = 0;
     std::string first_error = {};
 };

@@ -67,7 +67,7 @@ class FakeKafka {
         topics[name] = {{9, ++topic_count_}, {Log{end}}};
     }
     Log& log(const std::string& topic) { return topics.at(topic).logs.front(); }
-    /// Of the topic's first partition; -1 if there is none.
+    /// Returns the group's position in the topic's first partition, or -1 if there is none.
     base::Offset position(const std::string& group, const std::string& topic) const {
         const auto found = groups.find(group);
         if (found == groups.end() || !found->second.positions.contains({topic, 0})) return -1;

@@ -13,7 +13,8 @@ class Worker {
   public:
     static constexpr size_t kMaxWaiting = 256;
     static constexpr base::InstantMs kMaxWaitMs = 5000;
-    /// Of CPU time. Below kMaxWaitMs, so that the next user's job outlasts it.
+    /// A job gets this much CPU time. It is below kMaxWaitMs, so that the next user's job outlasts
+    /// it.
     static constexpr double kMaxJobSeconds = 3;
 
     /// Called exactly once: on the worker's thread with its cache, which has the job's time limit,

@@ -42,7 +42,7 @@ class SchemaCheck : public kafka::RecordVisitor {
     using Parser = std::function<base::Result<Parsed>(const registry::Version&)>;
     enum class Decoding : uint8_t { skipped, done };
 
-    /// Of the memory of all schemas that one batch needs parsed.
+    /// The parsed schemas that one batch needs may take this much memory.
     static constexpr size_t max_schema_bytes = size_t{128} << 20;
     /// The CPU time of a batch grows with the bytes of its records and schemas.
     static constexpr double min_seconds = 1;

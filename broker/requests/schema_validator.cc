@@ -12,7 +12,7 @@ namespace broker {
 
 namespace {
 
-/// Of the memory of the parsed schemas that a shard keeps.
+/// The parsed schemas that a shard keeps may take this much memory.
 constexpr size_t kMaxParsedBytesPerShard = size_t{32} << 20;
 
 kafka::BatchRefused validator_stopped() {

@@ -48,7 +48,7 @@ class ProduceStream {
         size_t weight = 0;
         size_t bytes = 0;  // in the window
     };
-    /// Of the message that was read last.
+    /// Holds the rest of the message that was read last.
     struct Unplaced {
         std::shared_ptr<Message> message;  // null: none is left
         ProduceAsks requests;

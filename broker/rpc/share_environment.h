@@ -23,7 +23,7 @@ class ShareEnvironment final : public share::Environment {
                             base::Function<void(kafka::Outcome<base::Offset>)> done) override;
     void report_blocked(const io::Shard&, const std::vector<share::BlockedPartition>&) override;
 
-    /// Of all shards, at most 100. On the home shard.
+    /// Returns at most 100 blocked queues of all shards. It runs on the home shard.
     std::vector<kafka::BlockedQueue> blocked_queues() const;
 
   private:

@@ -12,7 +12,7 @@ struct BucketFigures {
     uint64_t downloaded_bytes = 0;
     uint64_t failed_downloads = 0;
     uint64_t cached_bytes = 0;
-    // Of the partitions that the shard leads.
+    // These describe the partitions that the shard leads.
     uint64_t lag_bytes = 0;
     uint64_t write_failing_partitions = 0;
     uint64_t read_failing_partitions = 0;

@@ -8,7 +8,7 @@ namespace broker {
 
 /// One cluster link on one shard, for the metrics.
 struct LinkFigures {
-    // Of the read-only copies that the shard leads.
+    // These describe the read-only copies that the shard leads.
     int64_t max_lag_ms = 0;
     int64_t lag_records = 0;
     size_t failed_partitions = 0;

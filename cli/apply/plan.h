@@ -83,9 +83,9 @@ struct Pruning {
 
 /// The facts about a cluster that a plan needs besides its resources.
 struct Context {
-    /// Of this command. Unknown if a certificate or a token determines it.
+    /// The command runs as this principal. It is unknown if a certificate or a token determines it.
     std::optional<std::string> principal;
-    /// Of this command, if it logs in with one.
+    /// The command logs in with this password, if it uses one.
     std::optional<std::string> password;
     /// Unknown without DESCRIBE_CONFIGS on the cluster, or if the cluster hides them.
     std::optional<rights::Authorizer::Settings> authorizer;

@@ -95,7 +95,7 @@ class Parser {
         return found->second.node;
     }
 
-    /// Of the node that the current event starts.
+    /// Returns the anchor and tag of the node that the current event starts.
     std::pair<std::string, std::string> anchor_and_tag() const {
         const auto of = [](const auto& start) {
             return std::pair(to_text(start.anchor), to_text(start.tag));

@@ -27,7 +27,7 @@ Addresses resolve(const Endpoint& endpoint) {
     return {failed == 0 ? found : nullptr, &freeaddrinfo};
 }
 
-/// Of this thread; null: none.
+/// This thread's interruption is null if it has none.
 thread_local Interruption* interruption_here = nullptr;
 
 }  // namespace

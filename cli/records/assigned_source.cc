@@ -197,7 +197,7 @@ bool AssignedSource::on_record(const TopicPartition& partition, base::Offset off
     return in_range;
 }
 
-/// Otherwise the rest of a large partition would be fetched while the others are read.
+/// Without the pause, the rest of a large partition would be fetched while others are read.
 void AssignedSource::pause_if_finished(const TopicPartition& partition) {
     if (!scan_.is_finished(partition)) return;
     const RdPartitions list(rd_kafka_topic_partition_list_new(1));

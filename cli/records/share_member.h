@@ -29,7 +29,7 @@ class ShareMember {
     const Assignment& assignment() const { return assignment_; }
     /// Whether it has partitions, and all of them have leaders.
     bool is_ready() const { return leaders_known_ && !assignment_.empty(); }
-    /// Of an assigned topic.
+    /// Returns the name of an assigned topic.
     std::string topic_name(const base::Uuid& id) const;
 
   private:

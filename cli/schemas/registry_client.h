@@ -27,7 +27,7 @@ class RegistryClient {
     /// See find_registry().
     static base::Result<RegistryClient> connect(const Common&, const std::string& urls);
 
-    /// Of the node in use.
+    /// Returns the URL of the node in use.
     const std::string& url() const { return urls_[current_]; }
 
     base::Result<Json> call(const RegistryRequest&);

@@ -22,8 +22,8 @@ struct ScopeSettings {
 /// All that the REST API shows of a registry.
 struct RegistrySnapshot {
     std::map<SubjectVersion, RegisteredSchema> versions;
-    /// Of the default context (""), each other one (":.eu:"), each subject, and kGlobalScope if it
-    /// has settings.
+    /// Holds the settings of the default context (""), each other one (":.eu:"), each subject, and
+    /// kGlobalScope if it has any.
     std::map<std::string, ScopeSettings> scopes;
     /// By context. Permanently deleted schemas count, if the registry reports them.
     std::map<std::string, int32_t> highest_ids;

@@ -62,7 +62,8 @@ struct FakeState {
     bool frozen = false;
     int timed_out = 0;
     int joins = 0;
-    /// Of the incremental member; if unset, groups use the classic protocol.
+    /// The incremental member gets this assignment. If it is unset, groups use the classic
+    /// protocol.
     std::optional<std::vector<int>> assigned;
     std::vector<int> owned;  // according to the last JoinGroup request
     FakeQueue queue;

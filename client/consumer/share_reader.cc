@@ -12,7 +12,7 @@ namespace client {
 
 namespace {
 
-/// Of one request. Short, because commit() and close() wait for its reply.
+/// One request waits this long. It is short, because commit() and close() wait for its reply.
 constexpr base::InstantMs kMaxShareWaitMs = 1000;
 /// Keeps a request below the brokers' limit of 1 MiB.
 constexpr size_t kMaxAcknowledgementsPerRequest = 2000;

@@ -18,12 +18,12 @@ struct Token {
     };
     Kind kind = Kind::other;
     std::string_view text;
-    /// Of a character: an upper bound on its part of the program, and the time to parse it.
+    /// A character has an upper bound on its part of the program, and a time to parse it.
     double instructions = 0;
     double parse_us = 0;
-    /// Of a character: it may match some characters outside ASCII, and not others.
+    /// The character may match some characters outside ASCII, and not others.
     bool is_unicode = false;
-    /// Of a repetition: how often the program holds its operand, and how many of these are
+    /// The program holds a repetition's operand this many times, and some of the copies are
     /// optional.
     int copies = 1;
     int optional_copies = 0;

@@ -14,10 +14,10 @@ inline constexpr const char* balancer_failure_timeout_ms = "balancer.broker.fail
 inline constexpr const char* balancer_max_moves = "balancer.max.concurrent.moves";
 inline constexpr const char* balancer_throttle = "balancer.throttle.bytes.per.second";
 inline constexpr const char* balancer_max_disk_percent = "balancer.max.disk.usage.percent";
-/// Of a topic.
+/// This option belongs to a topic.
 inline constexpr const char* balancer_mode = "balancer.mode";
 
-// Of one broker.
+// These options belong to one broker.
 inline constexpr const char* cordoned_log_dirs = "cordoned.log.dirs";
 inline constexpr const char* broker_leaving = "broker.leaving";
 inline constexpr const char* broker_stop_approved = "broker.stop.approved";

@@ -31,7 +31,7 @@ inline constexpr const char* restore_accept_gaps = "restore.accept.gaps";
 inline constexpr const char* retention_pause_start_ms = "retention.pause.start.ms";
 inline constexpr const char* retention_pause_end_ms = "retention.pause.end.ms";
 
-// Of a topic.
+// These options belong to a topic.
 inline constexpr const char* remote_storage_enable = "remote.storage.enable";
 inline constexpr const char* remote_copy_disable = "remote.log.copy.disable";
 inline constexpr const char* remote_delete_on_disable = "remote.log.delete.on.disable";

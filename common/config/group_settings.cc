@@ -47,7 +47,7 @@ MembershipSettings membership_settings(const ConfigView& view, std::string_view 
         .heartbeat_interval_ms = limited(view, group, type + ".heartbeat.interval.ms"),
         .assignment_interval_ms = limited(view, group, type + ".assignment.interval.ms"),
         .max_size = static_cast<int32_t>(view.broker_int("group." + type + ".max.size"))};
-    // Otherwise every member would time out between two heartbeats.
+    // With a longer interval, every member would time out between two heartbeats.
     if (out.heartbeat_interval_ms >= out.session_timeout_ms)
         out.heartbeat_interval_ms = std::max(out.session_timeout_ms / 3, 1);
     return out;

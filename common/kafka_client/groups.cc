@@ -14,7 +14,7 @@ using kafka::ErrorCode;
 using ShareOffsetsResponse = kafka::DescribeShareGroupOffsetsResponse;
 using OffsetsFetched = base::Function<void(base::Result<OffsetsByGroup>)>;
 
-/// Of OffsetFetch and OffsetCommit. Later versions identify topics by their ids.
+/// Later versions of OffsetFetch and OffsetCommit identify topics by their ids.
 constexpr kafka::Version last_with_topic_names = 9;
 constexpr kafka::Version first_with_many_groups = 8;
 

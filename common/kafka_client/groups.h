@@ -49,7 +49,7 @@ struct GroupOffsetsQuery {
     std::vector<std::string> groups;
     bool share = false;
     bool with_share_lag = true;  // needs the partitions' leaders
-    /// Otherwise an offset that a transaction is committing has its previous value.
+    /// If this is false, an offset that a transaction is committing has its previous value.
     bool require_stable = false;
 };
 /// The result has each group of the query. Before Kafka 3.0, a query of several groups fails with

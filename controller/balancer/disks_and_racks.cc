@@ -40,7 +40,7 @@ void relieve(Schedule& schedule, BrokerIndex from) {
                        "space or a broker, or lower the retention");
 }
 
-/// Of the replicas that share a rack, the one on the broker with the most replicas.
+/// Among the replicas that share a rack, returns the one on the broker with the most replicas.
 std::optional<BrokerIndex> redundant_replica(const Model& model, const Partition& p) {
     std::optional<BrokerIndex> out;
     for (const BrokerIndex b : p.replicas)
@@ -67,7 +67,7 @@ void plan_disk_relief(Schedule& schedule) {
     for (BrokerIndex b = 0; b < model.brokers.size(); ++b) {
         const Broker& broker = model.brokers[b];
         if (!broker.disk || broker.leaving) continue;
-        // Otherwise something else has filled the disk, and moving replicas would not help.
+        // If something else has filled the disk, moving replicas would not help.
         const bool significant = broker.bytes >= broker.disk->total_bytes / 100;
         if (significant && broker.final_usage() > schedule.settings().max_disk_usage)
             relieve(schedule, b);

@@ -76,8 +76,8 @@ void even_out_topics(Schedule& schedule, PartitionList Broker::*list, TryMove tr
     }
 }
 
-/// Of a sample of the candidates for which `cost` has a value, the cheapest. Prefers those that are
-/// not busy, as only they can move now.
+/// Returns the cheapest in a sample of the candidates for which `cost` has a value. Prefers those
+/// that are not busy, as only they can move now.
 template <class Cost>
 std::optional<PartitionIndex> pick(Schedule& schedule, std::span<const PartitionIndex> candidates,
                                    Cost cost) {

@@ -91,7 +91,7 @@ class Model {
     std::vector<Partition> partitions;
     uint32_t racks = 0;
 
-    /// Of a broker that is registered or has a replica.
+    /// The broker must be registered or have a replica.
     BrokerIndex index_of(base::BrokerId id) const { return indexes_.at(id.value); }
     base::TopicPartition id_of(const Partition&) const;
     std::vector<BrokerIndex> targets() const;

@@ -45,7 +45,7 @@ const Manifest::Topic* find_topic(const Manifest&, std::string_view name);
 bool is_excluded(const metadata::Topic&, const config::NameFilter&);
 /// Leaves a partition without records, at `end` or its own later end.
 void drop_records(base::Offset end, Partition&);
-/// Of its chunks that have offsets in [from, to).
+/// Returns the size of the partition's chunks that have offsets in [from, to).
 uint64_t stored_bytes(const Partition&, base::Offset from, base::Offset to);
 
 inline const std::string deleted_before_copy =

@@ -121,7 +121,7 @@ class PartitionCopier {
         copy_.set_start(start);
     }
 
-    /// Otherwise a quiet partition would have a chunk for every backup that was ever taken.
+    /// Without this, a quiet partition would have a chunk for every backup that was ever taken.
     void drop_small_chunks() {
         auto& chunks = *copy_.mutable_chunks();
         auto first = chunks.end();

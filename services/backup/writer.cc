@@ -42,7 +42,7 @@ bool has_nothing_in_common(const metadata::Image& before, const metadata::Image&
     return !old_dirs.empty();
 }
 
-/// Of a backup that can be read.
+/// Returns whether the current key alone can read the backup, which must be readable.
 base::Result<bool> has_current_key(const Objects& objects, int64_t id) {
     if (!objects.keys().has_other_keys()) return true;
     const tiering::KeyRing keys = objects.keys().without_other_keys();
@@ -136,7 +136,7 @@ base::Status Writer::load_parent(int64_t id, const metadata::Image& image) {
                         "an empty cluster with the old cluster.id\nRestore that backup. Or, to go "
                         "on and let it expire: moldau backup create --full",
                         id));
-    // Otherwise all later backups would need the old key.
+    // Sharing its chunks would make all later backups need the old key.
     ASSIGN_OR_RETURN(const bool can_share, has_current_key(objects_, id));
     if (!can_share) return base::ok();
     draft_.parent_nonce = parent->nonce();

@@ -29,7 +29,7 @@ class Writer {
         config::NameFilter topics = {{"*"}, {}};  // internal ones are always included
         int64_t check_interval_ms = 0;            // see CheckShare
     };
-    /// Of the current create(). Readable from any thread.
+    /// Describes the current create(). Any thread may read it.
     struct Progress {
         std::atomic<int32_t> copied_partitions = 0;
         std::atomic<int32_t> partitions = 0;
@@ -87,7 +87,7 @@ class Writer {
     Draft draft_;
     /// Those whose records were deleted before a backup had them. They are copied first.
     std::set<base::TopicId> purged_topics_;
-    // Of the current create().
+    // These belong to the current create().
     Request request_;
     Progress progress_;
     std::atomic<uint64_t> uploaded_bytes_ = 0;

@@ -35,7 +35,7 @@ class TopicSyncTest : public testing::Test, protected SyncFixture {
         for (const auto& topic : select().topics) names.push_back(topic.name);
         return names;
     }
-    /// Of the only selected topic, as "name=value" or "-name".
+    /// Returns the changes of the only selected topic, as "name=value" or "-name".
     std::vector<std::string> changed_configs() {
         std::vector<std::string> out;
         if (const auto change = topic_change(select().topics.at(0), &configs, settings, left_out))

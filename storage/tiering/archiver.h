@@ -41,7 +41,7 @@ class Archiver : public std::enable_shared_from_this<Archiver> {
     /// Starts a task if one is due. `now` decides what has expired.
     void tick(base::TimestampMs now);
 
-    /// Of the current tier; null if it has none, or if it is not loaded yet.
+    /// Returns the current tier's manifest, or null if it has none or it is not loaded yet.
     const Bucket::ManifestPtr& manifest() const { return manifest_; }
     /// The first offset that is still to be uploaded.
     base::Offset upload_start() const;

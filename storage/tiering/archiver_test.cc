@@ -13,7 +13,7 @@ using ::testing::SizeIs;
 
 class ArchiverTest : public ::testing::Test, public testing::TieredPartition {
   protected:
-    /// Of one object each, with eight offsets.
+    /// Uploads segments of one object each, with eight offsets.
     void upload_segments(int count) {
         for (int i = 0; i < count; ++i) log.add_segment(4);
         run();

@@ -112,7 +112,7 @@ bool Block::add_searches(base::TimestampMs target, base::Offset start,
         if (view.max_timestamp() < target || view.count() == 0) continue;
         searches.push_back(
             {{shared_from_this(), batch->position, batch->size}, target, start, end()});
-        // Otherwise its newest record may be one that is deleted.
+        // The newest record of a batch that begins before the start may be deleted.
         if (view.base_offset() >= start) return true;
     }
     return false;

@@ -19,8 +19,8 @@ std::string partition_folder(const base::TopicPartition&);
 struct ObjectName {
     enum class Kind : uint8_t { records, page, manifest };
 
-    /// Of the one commit that may first refer to the object. Once the tier has this version, an
-    /// object that it does not refer to is garbage for good.
+    /// This is the version of the one commit that may first refer to the object. Once the tier has
+    /// this version, an object that it does not refer to is garbage for good.
     int64_t version = 0;
     base::Offset first = 0;
     uint64_t random = 0;

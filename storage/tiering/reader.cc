@@ -138,7 +138,7 @@ base::Result<std::optional<Reader::Search>> Reader::find(const TierView& view,
     return reported(search(view, target));
 }
 
-/// Of the block that has the start, only the batches that are not deleted count.
+/// In the block that has the start, only the batches that are not deleted count.
 base::Result<std::optional<base::TimestampMs>> Reader::largest_timestamp(const TierView& view) {
     ASSIGN_OR_RETURN(const auto manifest, manifest_of(view));
     if (!manifest) return std::nullopt;

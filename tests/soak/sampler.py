@@ -67,7 +67,7 @@ class Sampler:
         return None
 
     def _store_sizes(self) -> dict[verdict.Gauge, float]:
-        """Of the live rows: RocksDB's files shrink only about once an hour at this load. ldb opens them read-only."""
+        """Measures the live rows, as RocksDB's files shrink only once an hour at this load. ldb only reads them."""
         result = subprocess.run(["ldb", f"--db={self.store}", "dump", "--count_delim=/"], capture_output=True,
                                 text=True, check=False)
         sizes = dict(re.findall(r"^(\w+) => count:\d+\s+size:(\d+)", result.stdout, re.MULTILINE))

@@ -57,7 +57,7 @@ def draw(seed: int) -> str:
     """The scenario's text. The seed selects the order and the victims."""
     generator = random.Random(seed)
     lines = [*SETTINGS, *(f"option {key}={value}" for key, value in OPTIONS.items()),
-             # Otherwise the survivor would lead more and more partitions, or none.
+             # Without this wait, the survivor would lead more and more partitions, or none.
              "wait until balanced, at most 5m",
              "load 20s"]  # the other clients set themselves up meanwhile
     events = [*FAULTS, *MISTAKES]

@@ -19,7 +19,7 @@ class GroupSync {
     explicit GroupSync(SyncContext&);
 
     void run(Done);
-    /// Of the last run.
+    /// Returns the outcome of the last run.
     const links::SyncedPositions& outcome() const { return outcome_; }
 
   private:

@@ -15,7 +15,7 @@ class TopicSync {
 
     void run(Done);
 
-    /// Of the last successful run: the topics that are missing here, or not up to date.
+    /// Returns the topics that the last successful run found missing here, or not up to date.
     const links::NotesByTopic& problems() const { return problems_; }
     /// Whether the source has the option that only Moldau with a schema registry has.
     bool source_is_moldau() const { return source_is_moldau_; }

@@ -75,8 +75,9 @@ class LocalCluster : public Target {
     base::Status verify_backup() const;
 
   private:
-    /// Of one check of the cluster's state. On a busy machine the load leaves little CPU time for
-    /// it, and a check that is cut short never succeeds, however often it is repeated.
+    /// One check of the cluster's state may take this long. On a busy machine the load leaves
+    /// little CPU time for it, and a check that is cut short never succeeds, however often it is
+    /// repeated.
     static constexpr std::chrono::seconds check_timeout{15};
 
     /// The recipients of a signal: a broker's process alone, or its watchdog too.

@@ -22,7 +22,7 @@ struct LongestOutage {
     Outage outage;
 };
 LongestOutage longest_outage(const Run&);
-/// Of length 0 if it never stalled.
+/// The outage has length 0 if the partition never stalled.
 Outage longest_outage(const PartitionRun&);
 
 }  // namespace lab

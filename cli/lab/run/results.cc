@@ -64,7 +64,7 @@ class ResultsBuilder {
         for (const Watch::Change& change : leaders) {
             if (!change.state.replicas.empty()) out.replicas = change.state.replicas;
             const double at = std::max(0.0, seconds(change.at_ns));
-            // Of the changes before the load began, only the last one counts.
+            // Only the last change before the load began counts.
             if (at == 0) out.leaderships.clear();
             out.leaderships.push_back(
                 {at, change.state.leader, change.state.epoch, change.state.in_sync, out.replicas});

@@ -82,7 +82,7 @@ LocalCluster::Setup brokers_for(const Scenario& scenario, uint64_t seed) {
         }
         out.options.emplace_back("group.share.record.lock.duration.ms=2000");
     }
-    // Otherwise its moves would be attributed to the scenario's faults.
+    // The balancer's moves would be attributed to the scenario's faults.
     if (!scenario.uses_balancer())
         out.options.push_back(config::balancer_enable + std::string("=false"));
     // This also applies to the topics that churn creates.
@@ -156,7 +156,7 @@ load::Options load_for(const Scenario& scenario, const std::string& first_topic)
     // A pending query would delay the clients' move to another cluster.
     out.watch_ends = !scenario.no_ends && !scenario.replaces_cluster();
     out.removal = scenario.retention > 0 || scenario.has(Verb::trim_input);
-    // Otherwise clients take up to ten seconds to reconnect after all brokers were down.
+    // By default, clients take up to ten seconds to reconnect after all brokers were down.
     out.set = {"reconnect.backoff.max.ms=1000"};
     // The lost cluster's members are destroyed only when their commits expire, after a session.
     if (scenario.replaces_cluster()) out.set.emplace_back("session.timeout.ms=6000");

@@ -201,7 +201,7 @@ TEST(RandomScenarioTest, RandomIncludesAnOperatorsMistakes) {
         EXPECT_THAT(all, HasSubstr(one));
 }
 
-// Otherwise the cluster would rightly adopt the value, and delete records.
+// If all brokers had the value, the cluster would rightly adopt it, and delete records.
 TEST(RandomScenarioTest, OneBrokerAtLeastKeepsItsOptionsBetweenTwoHeals) {
     const auto scenario = parse_scenario(
         "drawn", generate({.faults = {"wrong-retention", "write-caching"}, .minutes = 10}));

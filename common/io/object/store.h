@@ -29,7 +29,7 @@ class Store {
         always,
         if_absent,  // otherwise kAlreadyExists
     };
-    /// Of an object that is read without a range.
+    /// An object that is read without a range may have this size.
     static constexpr size_t max_whole_object_bytes = size_t{64} << 20;
     static constexpr size_t max_page_keys = 1000;
 

@@ -30,7 +30,7 @@ struct ReportLoadRequest {
 
     int32_t broker_id = 0;
     int64_t broker_epoch = -1;
-    /// Of the file systems that take new replicas, each counted once; -1 if unknown.
+    /// These cover each file system that takes new replicas once. They are -1 if unknown.
     int64_t disk_total_bytes = -1;
     int64_t disk_free_bytes = -1;
     bool cordoned = false;                  // no log directory takes new replicas

@@ -81,7 +81,7 @@ void ConsumerSimulation::check_sync(RequestId id, const Call& call,
     if (!stored_.assigned(call.member_id, call.generation, std::nullopt))
         broken(call.member_id + " synced in a generation that is not durable");
     claims_.interrupt(call.member_id);
-    // Otherwise a name may stand for another topic by now.
+    // After a change of the cluster, a name may stand for another topic.
     if (call.cluster_version == cluster_.version())
         check_given(call.member_id, id, call.generation, by_id(response.assignment));
     else claims_.forget_epochs(call.member_id);

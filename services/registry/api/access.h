@@ -31,7 +31,7 @@ class Access {
     /// The error for a right that allows() has denied.
     Error deny(rights::Operation, std::string_view subject, std::string message);
 
-    /// Of the last denial.
+    /// Returns the right that the last denial lacked.
     const std::optional<Right>& missing_right() const { return missing_right_; }
 
   private:

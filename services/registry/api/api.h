@@ -89,7 +89,8 @@ base::Expected<Operation, Response> route(http::Method, std::string_view target,
 struct Environment {
     const State& state;
     const Options& options;
-    /// Of the calling thread. Only slow operations use it; for others it may be null.
+    /// The cache belongs to the calling thread. Only slow operations use it; for others it may be
+    /// null.
     SchemaCache* cache = nullptr;
     /// Whether the user has a right on a subject. Called during run(), through Access. If unset,
     /// everything is allowed.

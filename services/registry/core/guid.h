@@ -7,8 +7,8 @@
 
 namespace registry {
 
-/// Of the text, references, metadata and rules. Records can carry it in a header in place of the
-/// id, so it must never change.
+/// Hashes the text, references, metadata and rules. Records can carry the result in a header in
+/// place of the id, so it must never change.
 Guid compute_guid(const StoredSchema&);
 
 /// As a UUID: 8-4-4-4-12 hexadecimal digits.

@@ -50,7 +50,7 @@ struct Version {
     StoredSchemaPtr schema;
 };
 
-/// Of its text, references, metadata and rules.
+/// Returns the size of the schema's text, references, metadata and rules.
 size_t text_bytes(const StoredSchema&);
 /// Estimates of the memory in a State. Versions with one id share their schema.
 size_t schema_memory(const StoredSchema&);
@@ -79,7 +79,7 @@ enum class Mode : uint8_t {
 std::string_view name(Mode);
 std::optional<Mode> mode_named(std::string_view);
 
-/// Of a subject, a context or the registry. An absent field is inherited.
+/// Configures a subject, a context or the registry. An absent field is inherited.
 struct Config {
     std::optional<Compatibility> compatibility;
     std::optional<bool> normalize;
@@ -100,9 +100,9 @@ struct Record {
 struct Options {
     Compatibility default_compatibility = Compatibility::backward;
     Limits limits;
-    /// Of all comparisons of one request; see Budget.
+    /// All comparisons of one request may take this many steps; see Budget.
     uint64_t max_comparison_steps = 2'000'000;
-    /// Of the stored schemas that one request compares with, references included.
+    /// One request may compare with this many bytes of stored schemas, references included.
     size_t max_compared_bytes = size_t{16} << 20;
     /// Key and value. Must be less than the `max.message.bytes` of `_schemas`.
     size_t max_record_bytes = 1'000'000;

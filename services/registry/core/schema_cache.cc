@@ -13,7 +13,7 @@ namespace registry {
 
 namespace {
 
-/// Of a parsed schema, however small.
+/// A parsed schema counts as this large, however small it is.
 constexpr size_t kMinParsedBytes = 4 << 10;
 
 /// A high estimate of the longest full name in a Protobuf text. Each declaration holds copies of

@@ -38,7 +38,8 @@ class SchemaCache {
     base::Result<Parsed> parse(const State&, const Version&);
 
     size_t bytes() const { return bytes_; }
-    /// Of the request that the thread is working on; none unless its owner sets one.
+    /// Returns the time limit of the thread's current request. There is none unless its owner sets
+    /// one.
     base::TimeLimit& time_limit() { return time_limit_; }
 
   private:

@@ -18,7 +18,7 @@ Mode effective_mode(const State&, std::string_view scope);
 /// not_permitted if the scope is read-only.
 std::optional<Error> check_writable(const State&, std::string_view scope);
 
-/// Of the scope as it is. A decision that writes tombstones takes from it whatever they remove.
+/// Summarizes the scope as it is. A decision that writes tombstones subtracts whatever they remove.
 Summary summarize(const State&, const std::string& scope);
 
 /// Fields that are absent in `change` keep their values. The result is `change`.

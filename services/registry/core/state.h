@@ -17,12 +17,12 @@ class State;
 /// Immutable, so any thread may read it. Pointers into it are valid as long as it lives.
 using Snapshot = std::shared_ptr<const State>;
 
-/// Of a subject, a context or the registry.
+/// Holds the settings of a subject, a context or the registry.
 struct Settings {
     std::string scope;
     std::optional<Config> config;
     std::optional<Mode> mode;
-    /// Of the versions that the subject had when one was last removed.
+    /// This was the subject's highest version when one was last removed.
     int32_t highest_version = 0;
 };
 

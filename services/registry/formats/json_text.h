@@ -22,7 +22,7 @@ struct JsonOptions {
     /// If set, a number that is no 64-bit integer is not rounded to a double, but kept as the text
     /// that this returns for its literal. Only append_json() understands such a value.
     std::string (*real_as_text)(std::string_view literal) = nullptr;
-    /// Otherwise a repeated key keeps its first position and its last value.
+    /// If this is false, a repeated key keeps its first position and its last value.
     bool reject_repeated_keys = false;
 };
 

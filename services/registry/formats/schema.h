@@ -26,7 +26,7 @@ std::optional<SchemaType> type_named(std::string_view name);
 
 /// Counted, not timed, so that all brokers reach the same verdict.
 struct Limits {
-    /// Of a schema's text together with those of its references.
+    /// This limits a schema's text together with those of its references.
     size_t max_bytes = size_t{1} << 20;
     /// Nesting of brackets and braces in a schema's text.
     size_t max_depth = 200;
@@ -38,7 +38,7 @@ struct Limits {
 
 /// Nesting of a record that is validated or converted.
 inline constexpr size_t kMaxRecordDepth = 200;
-/// Of a record as JSON text, in either direction.
+/// This limits a record as JSON text, in either direction.
 inline constexpr size_t kMaxRecordJsonBytes = size_t{16} << 20;
 /// Recursion of a comparison, which follows named types and so can exceed Limits::max_depth.
 inline constexpr size_t kMaxComparisonDepth = 400;

@@ -252,7 +252,8 @@ void ServedPartition::look_up_aborted(AbortedLookup lookup) {
     auto done = while_open([this](base::Result<AbortedWindow> window) {
         looking_up_aborted_ = false;
         if (window.ok()) aborted_ = *std::move(window);
-        // Otherwise retention has removed those records, and the next fetch starts behind them.
+        // A failed precondition means that retention has removed those records, and the next fetch
+        // starts behind them.
         else if (!absl::IsFailedPrecondition(window.status()))
             lookup_error_ = {ErrorCode::kafka_storage_error, base::message(window.status())};
         wake_all();

@@ -272,7 +272,7 @@ std::optional<StateWrite> SharePartition::take_write(base::InstantMs now) {
         if (range.write == id)
             append_batch(write.batches, {range.first, range.last, range.target, range.count});
     writes_.emplace(id, after);
-    // Of concurrent writes, any may be the last to replace the stored count.
+    // Any of the concurrent writes may be the last to replace the stored count.
     if (writes_.size() > 1)
         for (Progress& concurrent : std::views::values(writes_)) concurrent.complete_count = -1;
     return write;

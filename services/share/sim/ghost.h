@@ -69,7 +69,8 @@ class Ghost {
         bool reject_confirmed = false;
         bool dead_lettered = false;
         bool archived = false;  // in the stored state, which was checked then
-        /// Of the settings since its first delivery, any of which may have decided its fate.
+        /// These cover the settings since its first delivery, any of which may have decided its
+        /// fate.
         int32_t min_delivery_limit = INT32_MAX;
         bool always_dead_letters = true;
         bool always_pauses = true;

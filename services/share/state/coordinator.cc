@@ -123,7 +123,7 @@ void Coordinator::persisted(WriteId write, ErrorCode error) {
 // ------------------------------------------------------------------------------------- pruning
 
 void Coordinator::topics_deleted() {
-    // Otherwise the first periodic sweep after the load finds them.
+    // While the partition loads, they are left to the first periodic sweep after it.
     if (serving() == ErrorCode::none) start_sweep();
 }
 

@@ -20,7 +20,7 @@ std::vector<std::string> rules(const std::string& reader, const std::string& wri
     return lines;
 }
 
-/// Of the only incompatibility between an old and a new schema.
+/// Returns the message of the only incompatibility between an old and a new schema.
 std::string message(const std::string& older, const std::string& newer, bool backward) {
     Budget budget;
     const auto found =

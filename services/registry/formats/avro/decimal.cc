@@ -36,7 +36,7 @@ void negate(base::Bytes& number) {
     multiply_add(number, 1, 1);
 }
 
-/// Of the absolute value.
+/// Returns the digits of the absolute value.
 std::string decimal_digits(base::View unscaled) {
     constexpr uint64_t kGroup = 1'000'000'000;
     base::Bytes magnitude(unscaled.begin(), unscaled.end());
@@ -56,7 +56,7 @@ std::string decimal_digits(base::View unscaled) {
     return digits;
 }
 
-/// Of the absolute value of at most 8 bytes.
+/// Counts the digits of the absolute value, which has at most 8 bytes.
 int64_t count_small_digits(base::View unscaled) {
     const bool negative = has_sign_bit(unscaled[0]);
     uint64_t bits = negative ? ~uint64_t{0} : 0;

@@ -41,7 +41,7 @@ struct Shape {
 
     Form form = Form::Leaf;
     std::string name;
-    /// Of a leaf, its whole text with the name F. Otherwise more attributes.
+    /// A leaf has its whole text here, with the name F. Any other type has more attributes.
     std::string text;
     size_t family = 0;
     std::vector<Shape> children;

@@ -8,8 +8,8 @@
 
 namespace registry::avro {
 
-/// Of a name, namespace, alias or symbol. Types inherit a namespace, so without this limit a short
-/// schema could have a huge canonical text.
+/// This limits a name, namespace, alias or symbol. Types inherit a namespace, so without the limit
+/// a short schema could have a huge canonical text.
 inline constexpr size_t kMaxNameBytes = 1024;
 
 /// Owns a schema's types and the JSON that they point into.

@@ -105,10 +105,10 @@ struct Type {
     std::map<Name, size_t> positions;
     /// An array's items, or a map's values.
     const Type* element = nullptr;
-    /// Of a fixed, in bytes.
+    /// A fixed has this many bytes.
     size_t size = 0;
 
-    /// Of a field or symbol.
+    /// Returns the position of a field or symbol.
     std::optional<size_t> position(std::string_view simple) const;
     /// Null if this union has no such branch.
     const Type* branch(const Name& branch_name) const;

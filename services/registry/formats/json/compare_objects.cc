@@ -128,7 +128,7 @@ void Comparison::compare_with_closed(Shape w, std::string_view step) {
           "remove the property, or set the subject's compatibility to BACKWARD"});
 }
 
-/// Of the writer's values under this name.
+/// Compares the writer's values under this name.
 void Comparison::compare_value(const Node& w, std::string_view name, Shape r) {
     const NamedNodes& listed = or_empty(w.object).properties;
     // The usual case runs no pattern.

@@ -129,7 +129,7 @@ class Comparison {
     std::set<Pair> explained_;
     size_t depth_ = 0;
     bool too_deep_ = false;
-    /// Of the current walk.
+    /// These describe the current walk.
     bool explaining_ = true;
     bool exact_ = false;
     bool failed_ = false;

@@ -62,9 +62,9 @@ class Documents {
     std::map<std::string, const Resource*> by_uri_;
     /// How often each name is declared. That of a `$recursiveAnchor` is empty.
     std::map<std::string_view, size_t> dynamic_anchors_;
-    /// Of every object and array.
+    /// Every object and array has a place.
     std::map<const OrderedJson*, Place> places_;
-    /// Of the objects that a JSON pointer has passed through.
+    /// An object is indexed once a JSON pointer has passed through it.
     std::map<const OrderedJson*, Index> members_;
 };
 

@@ -56,7 +56,7 @@ struct Shape {
 
 /// An absent schema allows anything.
 Shape shape_of(const Node* node);
-/// Of a combined shape.
+/// Returns the parts of a combined shape.
 std::vector<Shape> parts_of(Shape shape);
 /// For a message: `null or string`.
 std::string shape_name(Shape shape);

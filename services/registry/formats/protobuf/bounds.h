@@ -10,7 +10,7 @@ namespace registry::protobuf {
 
 /// Nesting of braces. protoc has the same limit for messages.
 inline constexpr size_t kMaxNesting = 32;
-/// Of a full name, which libprotobuf stores with every declaration.
+/// This limits a full name, which libprotobuf stores with every declaration.
 inline constexpr size_t kMaxNameBytes = 512;
 
 /// This libprotobuf is older than editions.

@@ -98,7 +98,7 @@ class ConvertibleTypes : public pb::util::TypeResolver {
         return declared_->ResolveEnumType(url, type);
     }
 
-    /// Of the last `Any` whose type is unknown, or empty.
+    /// Returns the URL of the last `Any` whose type is unknown, or an empty string.
     const std::string& unknown_url() const { return unknown_url_; }
 
   private:

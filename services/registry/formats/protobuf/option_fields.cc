@@ -25,7 +25,7 @@ namespace {
 
 using Field = pb::FieldDescriptor;
 
-/// Of all options of a file. Names make the text much longer than the encoding.
+/// This limits all options of a file. Names make the text much longer than the encoding.
 constexpr uint64_t kMaxOptionTextBytes = uint64_t{4} << 20;
 /// The scopes that are searched for the names in all options of a file.
 constexpr uint64_t kMaxScopeSearches = 500'000;

@@ -30,7 +30,7 @@ std::string escape_package(std::string_view package) {
     return escaped;
 }
 
-/// Of the word, comment, string or other character with which `text` starts.
+/// Returns the size of the word, comment, string or other character with which `text` starts.
 size_t lexeme_size(std::string_view text) {
     if (text.starts_with("//")) return std::min(text.find('\n'), text.size());
     if (text.starts_with("/*")) return std::min(text.find("*/", 2), text.size() - 2) + 2;

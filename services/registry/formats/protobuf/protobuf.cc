@@ -26,7 +26,8 @@ struct [[maybe_unused]] LogSilencer {};
 using pb::LogSilencer;
 #endif
 
-/// Of the messages within `written`, whose indexes are resolved in `read` of LinkedFile::proto.
+/// Matches the messages within `written`, whose indexes are resolved in `read` of
+/// LinkedFile::proto.
 IndexMatch match_nested_indexes(const pb::Descriptor& written, const pb::DescriptorProto& read) {
     IndexMatch worst = IndexMatch::Same;
     for (int i = 0; i < written.nested_type_count(); ++i) {
