@@ -70,13 +70,13 @@ std::optional<kafka::Degradation> memory_shortage(uint64_t used_bytes, uint64_t 
 
 std::optional<kafka::Degradation> producer_memory_shortage(base::TimestampMs newest_forgotten,
                                                            base::TimestampMs now) {
-    if (now - newest_forgotten >= replication::UnknownProducers::watched_ms) return std::nullopt;
+    constexpr auto watched_ms = replication::UnknownProducers::watched_ms;
+    if (now - newest_forgotten >= watched_ms) return std::nullopt;
     return kafka::Degradation{
         .cause = kafka::Degradation::low_memory,
         .directory = {},
-        .message =
-            "it has too many producer ids, and forgets some that wrote in the last six "
-            "minutes; a retry by one of those would be stored twice"};
+        .message = std::format("it has too many producer ids, and forgets some that wrote in the last {} "
+            "minutes; a retry by one of those would be stored twice", watched_ms / 60'000)};
 }
 
 }  // namespace broker

@@ -4,8 +4,6 @@
 
 namespace storage {
 
-const uint64_t ProducerBudget::bytes_per_producer = 256;
-
 ProducerBudget& ProducerBudget::of_process() {
     static constinit ProducerBudget budget;
     return budget;
@@ -28,7 +26,7 @@ bool ProducerBudget::Usage::is_excessive() const {
     return producers_ * bytes_per_producer / times_free > size - std::min(budget.used(), size);
 }
 
-void ProducerBudget::set_size(uint64_t bytes) {
+void ProducerBudget::reset(uint64_t bytes) {
     size_.store(bytes, std::memory_order_relaxed);
     newest_forgotten_.store(-1, std::memory_order_relaxed);
 }

@@ -17,7 +17,7 @@ class ProducerBudget {
     static ProducerBudget& of_process();
 
     /// The estimated size of a producer's state in one partition, with its snapshots in memory.
-    static const uint64_t bytes_per_producer;
+    static constexpr uint64_t bytes_per_producer = 256;
     /// A partition may always keep this many producers.
     static constexpr size_t min_per_partition = 64;
     static constexpr uint64_t unlimited = std::numeric_limits<uint64_t>::max();
@@ -43,8 +43,8 @@ class ProducerBudget {
         size_t producers_ = 0;
     };
 
-    /// Also resets newest_forgotten().
-    void set_size(uint64_t bytes);
+    /// Begins a budget of this size, under which no producer has been forgotten yet.
+    void reset(uint64_t bytes);
     uint64_t size() const { return size_.load(std::memory_order_relaxed); }
     uint64_t used() const;
 

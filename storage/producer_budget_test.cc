@@ -18,11 +18,11 @@ class ProducersWithinBudget : public testing::Test {
     static constexpr int64_t room = 5'000;  // in producers
 
     ProducersWithinBudget() { limit_to(room); }
-    ~ProducersWithinBudget() override { budget().set_size(ProducerBudget::unlimited); }
+    ~ProducersWithinBudget() override { budget().reset(ProducerBudget::unlimited); }
 
     static ProducerBudget& budget() { return ProducerBudget::of_process(); }
     static void limit_to(int64_t producers) {
-        budget().set_size(producers * ProducerBudget::bytes_per_producer);
+        budget().reset(producers * ProducerBudget::bytes_per_producer);
     }
 
     /// Appends one record. The clock and the offsets advance by one.

@@ -146,7 +146,7 @@ broker::Settings settings_within_memory_limit(const config::ServerProperties& pr
         spdlog::info("{}={}, to fit the memory limit of {} MiB", option, value, *limit >> 20);
     broker::Settings settings = broker::settings_from(properties, std::move(defaults));
     settings.memory_limit_bytes = *limit;
-    storage::ProducerBudget::of_process().set_size(broker::producer_bytes_for_memory_limit(*limit));
+    storage::ProducerBudget::of_process().reset(broker::producer_bytes_for_memory_limit(*limit));
     for (const std::string& option :
          broker::options_beyond_memory_limit(*limit, properties.configs()))
         spdlog::warn(
