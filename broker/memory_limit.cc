@@ -75,8 +75,10 @@ std::optional<kafka::Degradation> producer_memory_shortage(base::TimestampMs new
     return kafka::Degradation{
         .cause = kafka::Degradation::low_memory,
         .directory = {},
-        .message = std::format("it has too many producer ids, and forgets some that wrote in the last {} "
-            "minutes; a retry by one of those would be stored twice", watched_ms / 60'000)};
+        .message =
+            std::format("it has too many producer ids, and forgets some that wrote in the last {} "
+                        "minutes; a retry by one of those would be stored twice",
+                        watched_ms / 60'000)};
 }
 
 }  // namespace broker

@@ -35,7 +35,7 @@ void share_acknowledge(CallPtr call, kafka::ShareAcknowledgeRequest request,
     auto key =
         share_session_key(*call, kShareAcknowledgeRights, request.group_id, request.member_id);
     if (!key.ok()) return reply(share_error_response<ShareAcknowledgeResponse>(key.error()));
-    if (request.share_session_epoch == share::kInitialSessionEpoch)
+    if (request.share_session_epoch == kafka::initial_session_epoch)
         return reply(share_error_response<ShareAcknowledgeResponse>(
             {kafka::ErrorCode::invalid_share_session_epoch,
              "Only ShareFetch can open a share session."}));
@@ -54,7 +54,8 @@ void share_acknowledge(CallPtr call, kafka::ShareAcknowledgeRequest request,
                                           const AcknowledgeResults& results) mutable {
                                           reply(share_acknowledge_response(*call, group, results));
                                       });
-            if (request.share_session_epoch == share::kFinalSessionEpoch) leaders.release(*session);
+            if (request.share_session_epoch == kafka::final_session_epoch)
+                leaders.release(*session);
         });
 }
 

@@ -80,7 +80,7 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
         if (request_.is_renew_ack && (request_.max_bytes != 0 || request_.min_bytes != 0 ||
                                       request_.max_records != 0 || request_.max_wait_ms != 0))
             return "With IsRenewAck, MaxBytes, MinBytes, MaxRecords and MaxWaitMs must be 0.";
-        if (request_.share_session_epoch == share::kInitialSessionEpoch && !batches_.empty())
+        if (request_.share_session_epoch == kafka::initial_session_epoch && !batches_.empty())
             return "The request that opens a share session can't acknowledge records.";
         if (request_.share_acquire_mode != 0 && request_.share_acquire_mode != 1)
             return "ShareAcquireMode must be 0 or 1.";
@@ -114,7 +114,7 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
                                       self->acknowledged_ = std::move(results);
                                       self->finish_part();
                                   });
-        if (request_.share_session_epoch == share::kFinalSessionEpoch) {
+        if (request_.share_session_epoch == kafka::final_session_epoch) {
             leaders_.release(session_);
             return finish_part();
         }
@@ -143,7 +143,7 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
         if (items_.empty()) return;
         // Behind one address, a new session is what takes the client to the right broker.
         if (call_->services.settings.single_endpoint && std::ranges::all_of(items_, has_moved))
-            leaders_.update_session(home_, {session_.key, share::kFinalSessionEpoch},
+            leaders_.update_session(home_, {session_.key, kafka::final_session_epoch},
                                     [](const auto&) {});
     }
 
@@ -268,7 +268,7 @@ class ShareFetch : public std::enable_shared_from_this<ShareFetch> {
             call_->local.record_fetch(known ? item.id : base::TopicPartition(), item.fetched.bytes,
                                       item.error.code);
             if (item.fetched.bytes > 0 || item.error.code != ErrorCode::none ||
-                request_.share_session_epoch == share::kInitialSessionEpoch)
+                request_.share_session_epoch == kafka::initial_session_epoch)
                 rows[item.id].item = &item;
         }
         ShareFetchResponse response;

@@ -10,6 +10,7 @@
 #include "broker/peers/transaction_calls.h"
 #include "broker/peers/transaction_stream.h"
 #include "broker/requests/transaction_links.h"
+#include "common/base/lifetime.h"
 #include "common/base/text_slice.h"
 #include "proto/transaction_stream.pb.h"
 
@@ -31,7 +32,6 @@ class ServedTransactionStream final : public Work, private transport::DirectCall
   private:
     /// The peer is not read while more results than this are owed to it.
     static constexpr size_t kMaxOwedResults = 4 * max_markers;
-    using Alive = std::weak_ptr<ServedTransactionStream*>;
 
     void end(const base::Status& status) override { call_.finish(status); }
     void abort(const base::Status& status) override { call_.cancel(status); }
@@ -64,9 +64,9 @@ class ServedTransactionStream final : public Work, private transport::DirectCall
         ASSIGN_OR_RETURN(const auto request, read_add_partition_request(bytes));
         ++owed_results_;
         host().services.transaction_links.handle_partition_request(
-            shard(), request, [alive = Alive(alive_), id](const AddPartitionResult& result) {
-                if (const auto self = alive.lock()) (*self)->respond(id, encode(result), true);
-            });
+            shard(), request, lifetime_.guard([this, id](const AddPartitionResult& result) {
+                respond(id, encode(result), true);
+            }));
         return base::ok();
     }
 
@@ -78,11 +78,10 @@ class ServedTransactionStream final : public Work, private transport::DirectCall
         for (size_t i = 0; i < markers.size(); ++i)
             host().services.transaction_links.handle_marker(
                 shard(), markers[i],
-                [alive = Alive(alive_), id, i, unfinished](kafka::ErrorCode error) {
+                lifetime_.guard([this, id, i, unfinished](kafka::ErrorCode error) {
                     const std::vector<MarkerWritten> written{{i, error}};
-                    if (const auto self = alive.lock())
-                        (*self)->respond(id, encode(written), --*unfinished == 0);
-                });
+                    respond(id, encode(written), --*unfinished == 0);
+                }));
         return base::ok();
     }
 
@@ -93,9 +92,7 @@ class ServedTransactionStream final : public Work, private transport::DirectCall
         result.set_reply(std::move(reply));
         result.set_is_last(is_last);
         if (unsent_.size() > 1) return;
-        shard().post([alive = Alive(alive_)] {
-            if (const auto self = alive.lock()) (*self)->write();
-        });
+        shard().post(lifetime_.guard([this] { write(); }));
     }
 
     void write() {
@@ -110,8 +107,7 @@ class ServedTransactionStream final : public Work, private transport::DirectCall
         if (owed_results_ <= kMaxOwedResults) call_.set_paused(false);
     }
 
-    const std::shared_ptr<ServedTransactionStream*> alive_ =
-        std::make_shared<ServedTransactionStream*>(this);
+    base::Lifetime lifetime_;
     std::deque<stream_v1::Result> unsent_;
     size_t owed_results_ = 0;  // in progress or unsent
     bool has_welcomed_ = false;

@@ -1,7 +1,8 @@
 #include "broker/rpc/share_sessions.h"
 
 #include <algorithm>
-#include <limits>
+
+#include "common/kafka/session_epoch.h"
 
 namespace broker::rpc {
 
@@ -43,7 +44,7 @@ template <class Request, class Handle>
 void ShareSessions::send(base::BrokerId leader, Request request, milliseconds wait, Handle handle) {
     request.group_id = member_->group();
     request.member_id = member_->member_id();
-    request.share_session_epoch = closing_ ? -1 : sessions_[leader].epoch;
+    request.share_session_epoch = closing_ ? kafka::final_session_epoch : sessions_[leader].epoch;
     ++in_flight_;
     broker_->send_to(
         leader, member_frame(request, kShareVersion),
@@ -59,7 +60,7 @@ void ShareSessions::send(base::BrokerId leader, Request request, milliseconds wa
 void ShareSessions::on_session_response(base::BrokerId leader, ErrorCode code) {
     if (code == ErrorCode::none) {
         auto& epoch = sessions_[leader].epoch;
-        epoch = epoch == std::numeric_limits<int32_t>::max() ? 1 : epoch + 1;
+        epoch = kafka::next_session_epoch(epoch);
         return;
     }
     sessions_[leader] = {};

@@ -6,6 +6,7 @@
 #include "broker/rpc/reply_memory.h"
 #include "broker/rpc/server_call.h"
 #include "broker/rpc/share_sessions.h"
+#include "common/base/lifetime.h"
 #include "common/metadata/features.h"
 
 namespace broker::rpc {
@@ -103,13 +104,11 @@ class ShareStream final : public ServerCall<BidiReactor> {
         reservation_.reserve(room.all(), [this, room](io::MemoryHold hold) {
             DecodeJob job{pass(), std::exchange(acquired_, {}), max_records_, room,
                           std::move(hold)};
-            host().services.shards.block(
-                [stream = alive_, &home = shard(), job = std::move(job)]() mutable {
-                    job.records = take_records(job.acquired, job.max_records, job.room);
-                    home.post([stream = std::move(stream), job = std::move(job)]() mutable {
-                        if (*stream != nullptr) (*stream)->decoded(std::move(job));
-                    });
-                });
+            auto done = lifetime_.guard([this](DecodeJob result) { decoded(std::move(result)); });
+            host().services.shards.block([done, &home = shard(), job = std::move(job)]() mutable {
+                job.records = take_records(job.acquired, job.max_records, job.room);
+                home.post([done, job = std::move(job)]() mutable { done(std::move(job)); });
+            });
         });
     }
 
@@ -165,13 +164,13 @@ class ShareStream final : public ServerCall<BidiReactor> {
     }
 
     void on_finish() override {
-        *alive_ = nullptr;
+        lifetime_.end();
         reservation_.cancel();
         if (sessions_) sessions_->close([] {});
     }
 
-    /// Points to null once the call has finished.
-    const std::shared_ptr<ShareStream*> alive_ = std::make_shared<ShareStream*>(this);
+    /// It ends when the call has finished.
+    base::Lifetime lifetime_;
     ReplyReservation reservation_;
     ReplyMemory reply_memory_;
     std::shared_ptr<ShareSessions> sessions_;  // null before the first request

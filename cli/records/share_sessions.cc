@@ -4,11 +4,12 @@
 #include <utility>
 
 #include "cli/cluster/partition_leaders.h"
+#include "common/kafka/session_epoch.h"
 
 namespace cli {
 
 int32_t ShareSessions::Session::take_epoch() {
-    return std::exchange(epoch, epoch == INT32_MAX ? 1 : epoch + 1);
+    return std::exchange(epoch, kafka::next_session_epoch(epoch));
 }
 
 base::Result<kafka::ShareFetchResponse> ShareSessions::fetch(
@@ -57,9 +58,8 @@ base::Status ShareSessions::acknowledge(int32_t leader, ShareAcknowledgements to
 }
 
 void ShareSessions::close() {
-    constexpr int32_t final_epoch = -1;
     for (auto& [leader, session] : sessions_) {
-        session.epoch = final_epoch;
+        session.epoch = kafka::final_session_epoch;
         if (!acknowledge(leader, {}).ok()) client_.disconnect();
     }
     clear();

@@ -25,7 +25,7 @@ add_subdirectory(sim)
 
 moldau_test(base_test
     SOURCES backoff_test.cc contains_test.cc crc32c_test.cc file_test.cc histogram_test.cc options_test.cc
-        pace_test.cc probation_test.cc
+        lifetime_test.cc pace_test.cc probation_test.cc
         pieces_test.cc protobuf_test.cc text_file_test.cc throttle_test.cc trusted_time_test.cc utf8_test.cc
         uuid_test.cc varint_test.cc fair_queue_test.cc regex_test.cc time_limit_test.cc
     DEPS base regex)

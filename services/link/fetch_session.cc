@@ -1,8 +1,9 @@
 #include "services/link/fetch_session.h"
 
 #include <algorithm>
-#include <limits>
 #include <utility>
+
+#include "common/kafka/session_epoch.h"
 
 namespace links {
 
@@ -108,7 +109,7 @@ std::vector<std::optional<Fetched>> FetchSession::receive(const kafka::FetchResp
     }
     const bool throttled = response.throttle_time_ms > 0;
     id_ = incremental_ ? response.session_id : 0;
-    epoch_ = id_ == 0 ? 0 : epoch_ % std::numeric_limits<int32_t>::max() + 1;
+    epoch_ = id_ == 0 ? 0 : kafka::next_session_epoch(epoch_);
     bool empty = !throttled;
     for (const auto& topic : response.responses)
         for (const auto& data : topic.partitions) {

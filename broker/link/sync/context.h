@@ -7,6 +7,7 @@
 #include "broker/link/sync/report.h"
 #include "broker/requests/call.h"
 #include "broker/services.h"
+#include "common/base/lifetime.h"
 #include "common/config/link_options.h"
 #include "common/kafka/messages/sync_link.h"
 #include "common/kafka_client/cluster.h"
@@ -51,10 +52,7 @@ class SyncContext {
     /// Wraps a callback, so that it is dropped if this object is gone.
     template <class Callback>
     auto guarded(Callback callback) const {
-        return [alive = std::weak_ptr(alive_),
-                callback = std::move(callback)](auto&&... arguments) mutable {
-            if (!alive.expired()) callback(std::forward<decltype(arguments)>(arguments)...);
-        };
+        return lifetime_.guard(std::move(callback));
     }
 
   private:
@@ -74,7 +72,7 @@ class SyncContext {
     const std::unique_ptr<kafka_client::Client> source_;
     const SendCall home_;
     std::vector<std::shared_ptr<Application>> in_flight_;
-    const std::shared_ptr<const bool> alive_ = std::make_shared<const bool>(true);
+    base::Lifetime lifetime_;
 };
 
 /// "TOPIC_AUTHORIZATION_FAILED", with the message if there is one.

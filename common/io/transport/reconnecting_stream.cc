@@ -34,12 +34,10 @@ void ReconnectingStream::set_open() {
 
 void ReconnectingStream::schedule_write() {
     if (std::exchange(is_write_scheduled_, true)) return;
-    home_.post([alive = std::weak_ptr(alive_)] {
-        const auto self = alive.lock();
-        if (self == nullptr) return;
-        (*self)->is_write_scheduled_ = false;
-        (*self)->owner_.write();
-    });
+    home_.post(lifetime_.guard([this] {
+        is_write_scheduled_ = false;
+        owner_.write();
+    }));
 }
 
 std::chrono::milliseconds ReconnectingStream::next_delay(Retry retry) {

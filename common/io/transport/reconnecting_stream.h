@@ -9,6 +9,7 @@
 
 #include "common/base/backoff.h"
 #include "common/base/function.h"
+#include "common/base/lifetime.h"
 #include "common/base/status.h"
 #include "common/base/text_slice.h"
 #include "common/base/time.h"
@@ -109,7 +110,7 @@ class ReconnectingStream final : private DirectCall::Events {
     std::unique_ptr<io::Timer> timer_;
     std::minstd_rand random_;
     bool is_write_scheduled_ = false;
-    const std::shared_ptr<ReconnectingStream*> alive_ = std::make_shared<ReconnectingStream*>(this);
+    base::Lifetime lifetime_;
 };
 
 }  // namespace transport

@@ -1,7 +1,6 @@
 #include "services/share/leader/sessions.h"
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 namespace share {
@@ -75,12 +74,12 @@ SessionView Sessions::end(Map::iterator session) {
 
 kafka::Outcome<SessionView> Sessions::update(const SessionRequest& request, base::InstantMs now) {
     const auto found =
-        request.epoch == kInitialSessionEpoch ? open(request.key) : find(request.key);
+        request.epoch == kafka::initial_session_epoch ? open(request.key) : find(request.key);
     if (!found.ok()) return found.error();
     if (*found == sessions_.end())
         return Error{ErrorCode::share_session_not_found,
                      "The member has no share session on this broker. Open one with epoch 0."};
-    if (request.epoch == kFinalSessionEpoch) return end(*found);
+    if (request.epoch == kafka::final_session_epoch) return end(*found);
     Session& session = (*found)->second;
     if (request.epoch != session.epoch)
         return Error{ErrorCode::invalid_share_session_epoch, "The share session expects epoch " +
@@ -92,12 +91,12 @@ kafka::Outcome<SessionView> Sessions::update(const SessionRequest& request, base
     for (const auto& partition : request.forgotten) session.partitions.erase(partition);
     if (session.partitions.size() > max_partitions) {
         for (const auto& partition : added) session.partitions.erase(partition);
-        if (request.epoch == kInitialSessionEpoch) end(*found);
+        if (request.epoch == kafka::initial_session_epoch) end(*found);
         return Error{ErrorCode::invalid_request, "A share session has at most " +
                                                      std::to_string(max_partitions) +
                                                      " partitions. Subscribe to fewer topics."};
     }
-    session.epoch = session.epoch == std::numeric_limits<int32_t>::max() ? 1 : session.epoch + 1;
+    session.epoch = kafka::next_session_epoch(session.epoch);
     session.idle_at =
         std::max(session.idle_at, now + std::max(request.max_wait_ms, 0) + idle_timeout_ms);
     SessionView view = view_of(**found);

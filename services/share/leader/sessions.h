@@ -12,11 +12,9 @@
 #include "common/base/ids.h"
 #include "common/base/time.h"
 #include "common/kafka/errors.h"
+#include "common/kafka/session_epoch.h"
 
 namespace share {
-
-inline constexpr int32_t kInitialSessionEpoch = 0;
-inline constexpr int32_t kFinalSessionEpoch = -1;
 
 /// Identifies a client connection. 0: the request came without one.
 using ConnectionId = uint64_t;
@@ -31,7 +29,7 @@ struct SessionKey {
 
 struct SessionRequest {
     SessionKey key;
-    int32_t epoch = kInitialSessionEpoch;
+    int32_t epoch = kafka::initial_session_epoch;
     std::vector<base::TopicPartition> added = {};
     std::vector<base::TopicPartition> forgotten = {};
     int32_t max_wait_ms = 0;
@@ -88,7 +86,7 @@ class Sessions {
 
   private:
     struct Session {
-        int32_t epoch = kInitialSessionEpoch;  // of the next request
+        int32_t epoch = kafka::initial_session_epoch;  // of the next request
         std::set<base::TopicPartition> partitions;
         base::InstantMs idle_at = 0;
         std::shared_ptr<std::atomic<bool>> ended = std::make_shared<std::atomic<bool>>(false);

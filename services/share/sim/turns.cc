@@ -49,7 +49,7 @@ class TurnSimulation {
     };
     struct Worker {
         SessionKey key;
-        int32_t epoch = kInitialSessionEpoch;
+        int32_t epoch = kafka::initial_session_epoch;
         std::optional<int64_t> requests_between_fetches;  // nullopt: at random
         /// By partition: the consecutive fetches that have passed over its backlog.
         std::vector<int64_t> waits;
