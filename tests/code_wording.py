@@ -37,7 +37,7 @@ NOT_IN_NAMES = {
     r"who|whose|nobody": "say principal, client, or owner",
     r"takers?|bells?|doors?|entrance|slips?|donors?": "say what it is",
 }
-HEADLESS = re.compile(r"(?:^|(?<=[.!] ))(?:What|Who)\b(?![^.]*\?)")
+HEADLESS = re.compile(r"(?:^|(?<=[.!] ))(?:What|Who)\b(?![^.]*\?)|^(?:Of|Otherwise|Likewise)\b")
 # Released in the clients' interfaces, in JSON output or in options, or given by a library.
 RELEASED: set[str] = {"set_least"}
 

@@ -107,9 +107,9 @@ def test_the_product_and_its_build_are_in_every_key(path):
 @pytest.mark.parametrize(("path", "stages"), [
     ("tests/kubernetes/cluster.py", {"kubernetes"}),
     ("tests/artifacts/test_tarball.py", {"release"}),
-    ("tests/fuzz/corpus/frame/new", {"fuzz", "fresh"}),
-    ("tests/replication/sim/log.cc", {"simulations", "fresh"}),
-    ("storage/log_test.cc", {"fresh"}),
+    ("tests/fuzz/corpus/frame/new", {"fuzz", "sanitizers", "fresh"}),
+    ("tests/replication/sim/log.cc", {"simulations", "sanitizers", "fresh"}),
+    ("storage/log_test.cc", {"sanitizers", "fresh"}),
     ("docs/evidence.json", set()),
     ("docs/pictures/soak.svg", set()),
     ("bench/results/benchmarks.json", set()),

@@ -81,6 +81,8 @@ STAGES = (
            "tests/scripts/*", "*sim_test.cc")),
     Stage("fuzz", "Simulations", "./dev fuzz 60", 120, LAST_COUNTS, ("tools/fuzz.sh", "tests/fuzz/*"),
           packages=("build", "clang")),
+    Stage("sanitizers", "Simulations", "./dev sanitize --no-skips", 150, LAST_COUNTS, ALL_TESTS,
+          packages=("build", "test", "clang")),
     Stage("release", INSTALLATION, "./dev release", 120, COUNTS,
           (*PROGRAMS, *PAGES, "tools/release/*", "tools/image.sh", "tools/root.sh", "tests/artifacts/*",
            "tests/deploy/*", "README.md", "docs/python.md", "docs/runbooks/containers.md",
