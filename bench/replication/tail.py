@@ -1,14 +1,18 @@
 """Measures the tail latency of small keyed records on three nodes: synced, cached, as deployed, and beside moves.
 
-    ./dev bench tail [--quick] [--only CASE]... [--rounds N] [--program FILE]
+    ./dev bench tail [--quick] [--only CASE]... [--rounds N] [--periods N] [--program FILE]
 
 Kafka's Java producer sends records of 1 KiB in an open loop. The cases take turns, each on a new cluster. The table
 goes to standard output, and the figures to BUILD/bench/tail.json.
+
+A p99 shows any stall of the machine or its disk that takes a hundredth of the time. --periods therefore splits each
+measurement into short ones, and the table also has the p99 of those in which nothing stood still for 20 ms.
 """
 
 import argparse
 import collections
 import contextlib
+import functools
 import json
 import math
 import os
@@ -20,7 +24,7 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from bench.baselines import many_files
-from bench.common import arguments
+from bench.common import arguments, machine_watch
 from bench.common.disks import cloud_disk, memory_disk
 from bench.common.report import markdown_table, spread
 from bench.common.results import machine, progress, write_json
@@ -36,14 +40,13 @@ from tests.programs import java
 from tests.support.web import Metrics
 
 PORT = 22590
-SECONDS, QUICK_SECONDS, WARM_UP_SECONDS = 20, 3, 3
+SECONDS, QUICK_SECONDS, WARM_UP_SECONDS, PERIOD_SECONDS = 20, 3, 3, 3
 # With many partitions the journal grows first, and then one write-back of all of them takes over half a minute.
-MANY_SECONDS, MANY_WARM_UP_SECONDS = 40, 20
+MANY_SECONDS, MANY_WARM_UP_SECONDS = 40, 30
 # The JVM discards compiled code at the end of its first loads, so one long load would not warm it up.
 CLIENT_WARM_UP_SECONDS = (8, 8, 8, 8, 8)
 WITHOUT_IO_URING = ("/usr/bin/python3", str(ROOT / "bench/common/without_io_uring.py"))
 STAGES = ("queue", "append", "sync", "followers", "response")
-BARE, BARE_JOURNAL, BARE_SWEEP = "bare", "bare-journal", "bare-sweep"
 ONE_REPLICA = "min.insync.replicas=1\n"
 
 Buckets = collections.Counter[tuple[str, float]]  # cumulative counts by stage and upper bound
@@ -58,12 +61,24 @@ class Case(NamedTuple):
     is_secured: bool = False
     own_disk: Callable[[pathlib.Path], contextlib.AbstractContextManager[None]] | None = None
     replicas: int = len(ALL)
+    bare: Callable[[Case, pathlib.Path, float], Figures] | None = None  # runs in place of brokers
 
 
-CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=true\n"), BARE: Case(20_000, 1),
+def bare_pipeline(case: Case, build: pathlib.Path, seconds: float) -> Figures:
+    command = [build / "moldau_small_pipeline", build / "bench", seconds, "sync", case.rate]
+    return dict(json.loads(subprocess.check_output(list(map(str, command)))))
+
+
+def bare_files(case: Case, build: pathlib.Path, seconds: float, *, sweeps: bool) -> Figures:
+    return many_files.measure(build / "bench", case.rate, case.partitions, seconds, sweeps)
+
+
+CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=true\n"),
+         "bare": Case(20_000, 1, bare=bare_pipeline),
          "moves": Case(20_000, moves_replicas=True), "no-io-uring": Case(20_000, has_io_uring=False),
          "secured": Case(20_000, is_secured=True),
          "few-partitions": Case(5000), "many-partitions": Case(5000, 1000),
+         "few-slower": Case(1000), "many-slower": Case(1000, 1000),
          # A third of the appends, for a machine whose cores the three nodes and the client would otherwise saturate.
          "few-unreplicated": Case(5000, settings=ONE_REPLICA, replicas=1),
          "many-unreplicated": Case(5000, 1000, settings=ONE_REPLICA, replicas=1),
@@ -73,7 +88,8 @@ CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=
          # These have neither a disk nor a shortage of cores.
          "few-in-memory-slower": Case(1000, own_disk=memory_disk),
          "many-in-memory-slower": Case(1000, 1000, own_disk=memory_disk),
-         BARE_JOURNAL: Case(5000, 1000), BARE_SWEEP: Case(5000, 1000)}
+         "bare-journal": Case(5000, 1000, bare=functools.partial(bare_files, sweeps=False)),
+         "bare-sweep": Case(5000, 1000, bare=functools.partial(bare_files, sweeps=True))}
 
 
 def stage_buckets() -> Buckets:
@@ -92,18 +108,18 @@ def stage_p99_ms(buckets: Buckets) -> Figures:
             for stage in STAGES if (total := buckets[stage, math.inf])}
 
 
-def measure_bare(name: str, options: argparse.Namespace) -> Figures:
-    case = CASES[name]
-    folders.wait_for_removals(options.build / "bench")
-    os.sync()
-    if name != BARE:
-        return many_files.measure(options.build / "bench", case.rate, case.partitions, options.seconds,
-                                  sweeps=name == BARE_SWEEP)
-    command = [options.build / "moldau_small_pipeline", options.build / "bench", options.seconds, "sync", case.rate]
-    return dict(json.loads(subprocess.check_output(list(map(str, command)))))
+def measure_period(case: Case, build: pathlib.Path, generator: JavaGenerator, step: Step) -> Figures:
+    before = stage_buckets()
+    with machine_watch.watching(build) as watched:
+        figures = generator.events(case.rate, step)
+    return figures | watched | stage_p99_ms(stage_buckets() - before)
 
 
-def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -> Figures:
+def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -> list[Figures]:
+    if case.bare:
+        folders.wait_for_removals(options.build / "bench")
+        os.sync()
+        return [case.bare(case, options.build, options.seconds)]
     with contextlib.ExitStack() as disks, MonitoredNodes(options.program, options.build / "bench/tail", PORT) as nodes:
         if case.own_disk:
             nodes.disks = [options.build / f"bench/disk-{node}" for node in ALL]
@@ -123,11 +139,12 @@ def measure(case: Case, options: argparse.Namespace, generator: JavaGenerator) -
         warm_up_seconds = MANY_WARM_UP_SECONDS if is_long else WARM_UP_SECONDS
         for seconds in CLIENT_WARM_UP_SECONDS if needs_warm_up else (warm_up_seconds,):
             generator.events(case.rate, Step(cluster, seconds, None))
-        before = stage_buckets()
+        lengths = [PERIOD_SECONDS] * options.periods or [MANY_SECONDS if is_long else options.seconds]
         with contextlib.ExitStack() as stack:
             moved: Figures = stack.enter_context(moves.running()) if moves else {}
-            figures = generator.events(case.rate, Step(cluster, MANY_SECONDS if is_long else options.seconds, None))
-        return figures | moved | stage_p99_ms(stage_buckets() - before)
+            periods = [measure_period(case, options.build, generator, Step(cluster, seconds, None))
+                       for seconds in lengths]
+        return [figures | moved for figures in periods]
 
 
 class MonitoredNodes(Moldau):
@@ -149,17 +166,24 @@ def table(results: dict[str, list[Figures]]) -> str:
         values = [figures[key] for figures in rounds if key in figures]
         return spread(values) if values else ""
 
+    def without_stalls(rounds: list[Figures]) -> str:
+        calm = [figures for figures in rounds if figures.get("stalled_ms") == 0]
+        return f"{cell(calm, 'p99_ms')}, in {len(calm)} of {len(rounds)}" if calm else ""
+
     return markdown_table(
-        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", "Cores", "Client's cores", "Moved, MB/s",
+        ["Case", "Records a second", "Partitions", "Median, ms", "p99, ms", "p99 without a stall, ms", "Cores",
+         "Client's cores", "Idle CPU, %", "Moved, MB/s",
          *(f"{stage}: p99 below" for stage in STAGES)],
         ([name, f"{CASES[name].rate:,}", f"{CASES[name].partitions:,}",
-          *(cell(rounds, key) for key in ("p50_ms", "p99_ms", "cores", "client_cores", "moved_mb_per_s", *STAGES))]
+          cell(rounds, "p50_ms"), cell(rounds, "p99_ms"), without_stalls(rounds),
+          *(cell(rounds, key) for key in ("cores", "client_cores", "idle_percent", "moved_mb_per_s", *STAGES))]
          for name, rounds in results.items()))
 
 
 def main() -> int:
     parser = arguments.parser(__doc__, list(CASES))
     parser.add_argument("--rounds", type=int)
+    parser.add_argument("--periods", type=int, default=0, help=f"measure this many of {PERIOD_SECONDS} s in each round")
     parser.add_argument("--program", type=pathlib.Path, metavar="FILE", help="another build of moldau")
     options = arguments.read(parser)
     options.program = options.program or options.build / "moldau"
@@ -172,9 +196,9 @@ def main() -> int:
     try:
         for _ in range(options.rounds):
             for name, rounds in results.items():
-                is_bare = name.startswith(BARE)
-                rounds.append(measure_bare(name, options) if is_bare else measure(CASES[name], options, generator))
-                progress(f"{name}: {rounds[-1]}")
+                for figures in measure(CASES[name], options, generator):
+                    rounds.append(figures)
+                    progress(f"{name}: {figures}")
     finally:
         generator.close()
     write_json(options.build / "bench/tail.json", {"machine": machine(), "results": results})

@@ -16,6 +16,7 @@ import time
 from collections.abc import Callable
 
 from bench.common import arguments
+from bench.common.machine_watch import cpu_ticks
 from bench.common.results import progress, write_json
 from bench.suite import durability, events, page, sections
 from bench.suite.samples import CLIENTS, Result
@@ -40,20 +41,14 @@ MAX_PARTIAL_RUN_SECONDS = 3600  # its options can make a section take any time
 STEP_SECONDS, QUICK_STEP_SECONDS = 4, 1
 
 
-def cpu_ticks() -> tuple[int, int]:
-    """The machine's stolen and total CPU time."""
-    ticks = [int(field) for field in pathlib.Path("/proc/stat").read_text(encoding="ascii").split()[1:9]]
-    return ticks[-1], sum(ticks)
-
-
 def run_section(session: Session, name: str, seconds: float) -> None:
     progress(f"== {name} (at most {seconds:.0f} s)")
     session.section = name
-    begin, (stolen, total) = time.monotonic(), cpu_ticks()
+    begin, (_, stolen, total) = time.monotonic(), cpu_ticks()
     with session.attempt("aborted"):
         if not finishes_within(seconds, lambda: SECTIONS[name][0](session)):
             session.record_failure(f"not finished within {seconds:.0f} s")
-    stolen_now, total_now = cpu_ticks()
+    _, stolen_now, total_now = cpu_ticks()
     session.result["sections"][name] = {"seconds": time.monotonic() - begin,
                                         "steal_percent": 100 * (stolen_now - stolen) / max(1, total_now - total)}
 
