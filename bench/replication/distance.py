@@ -8,16 +8,11 @@ TCP's slow start; the seconds are those of the whole copy.
 """
 
 import argparse
-import collections
 import concurrent.futures
 import contextlib
-import fcntl
-import multiprocessing
 import os
 import pathlib
-import select
 import socket
-import struct
 import subprocess
 import sys
 import tempfile
@@ -31,32 +26,13 @@ from bench.common.loads import TOPIC, Load
 from bench.common.report import markdown_table, spread
 from tests.harness.nodes import Moldau, healthy
 from tests.harness.ports import controller_port
+from tests.support.delay import DEVICE, delayed_bytes, delaying_device
 
 PORT, PLAIN_PORT = 22790, 22789
-NEAR, FAR, DEVICE = "192.0.2.1", "192.0.2.2", "far"
-TUNSETIFF, IFF_TUN_WITHOUT_HEADER = 0x400454CA, 0x1001
+NEAR, FAR = "192.0.2.1", "192.0.2.2"  # the device swaps them, so FAR is this machine at a distance
 RECORD_BYTES, TCP_BUFFER_BYTES = 100_000, 32 << 20
 SET_UP = f"""ip link set lo up && ip address add {NEAR}/24 dev {DEVICE} &&
-ip link set {DEVICE} mtu 60000 txqueuelen 5000 up &&
 sysctl -qw net.ipv4.tcp_wmem="4096 16384 {TCP_BUFFER_BYTES}" net.ipv4.tcp_rmem="4096 131072 {TCP_BUFFER_BYTES}" """
-
-
-def reflect(device: int, delay_seconds: float) -> None:
-    """Returns each packet later with its addresses swapped, so that FAR is this machine at a distance."""
-    packets: collections.deque[tuple[float, bytes]] = collections.deque()
-    while True:
-        wait = max(packets[0][0] - time.monotonic(), 0) if packets else None
-        if select.select([device], [], [], wait)[0]:
-            packet = os.read(device, 65536)
-            packets.append((time.monotonic() + delay_seconds, packet))
-        while packets and packets[0][0] <= time.monotonic():
-            view = memoryview(packets.popleft()[1])
-            os.writev(device, [view[:12], view[16:20], view[12:16], view[20:]])
-
-
-def bytes_over_link() -> int:
-    lines = pathlib.Path("/proc/net/dev").read_text(encoding="ascii").splitlines()
-    return next(int(line.split()[1]) for line in lines if line.split()[0] == f"{DEVICE}:")
 
 
 class FarNodes(Moldau):
@@ -76,12 +52,12 @@ class Copy(NamedTuple):
 
 
 def time_copy(size: int, copy: Callable[[], None], on_progress: Callable[[int], None] = lambda _: None) -> Copy:
-    begin, before = time.monotonic(), bytes_over_link()
+    begin, before = time.monotonic(), delayed_bytes()
     samples = []
     with concurrent.futures.ThreadPoolExecutor() as pool:
         copying = pool.submit(copy)
         while concurrent.futures.wait([copying], 0.05).not_done:
-            samples.append((time.monotonic(), bytes_over_link() - before))
+            samples.append((time.monotonic(), delayed_bytes() - before))
             on_progress(samples[-1][1])
         copying.result()
     steady = [(at, copied) for at, copied in samples if size // 2 <= copied < size]
@@ -148,14 +124,10 @@ def main() -> int:
     options = arguments.read(parser)
     if not options.isolated:
         return subprocess.run(["unshare", "--net", *sys.orig_argv, "--isolated"], check=False).returncode
-    device = os.open("/dev/net/tun", os.O_RDWR)
-    fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH", DEVICE.encode(), IFF_TUN_WITHOUT_HEADER))
-    subprocess.run(["sh", "-c", SET_UP], check=True)
-    # Only a forked process inherits the device.
-    forking = multiprocessing.get_context("fork")
-    forking.Process(target=reflect, args=(device, options.round_trip_ms / 2000), daemon=True).start()
     size = 500_000_000 if options.quick else 3_000_000_000
-    pairs = [(replica_copy(options, size), plain_copy(size)) for _ in range(options.rounds)]
+    with delaying_device(options.round_trip_ms):
+        subprocess.run(["sh", "-c", SET_UP], check=True)
+        pairs = [(replica_copy(options, size), plain_copy(size)) for _ in range(options.rounds)]
     rows = [[name, *(spread(column) for column in zip(*copies, strict=True))]
             for name, copies in zip(("a new replica", "plain TCP"), zip(*pairs, strict=True), strict=True)]
     rows.append(["ratio", spread([replica.mb_per_s / plain.mb_per_s for replica, plain in pairs]), ""])
