@@ -36,6 +36,12 @@ class MemoryCap:
         wait_until(lambda: not (self.group / "cgroup.procs").read_text(encoding="ascii"), f"{self.group} is empty")
         self.group.rmdir()
 
+    def keep_only(self, pid: int) -> None:
+        """Releases all other processes of the group."""
+        while others := set((self.group / "cgroup.procs").read_text(encoding="ascii").split()) - {str(pid)}:
+            with contextlib.suppress(ProcessLookupError):
+                (self.own / "cgroup.procs").write_text(others.pop(), encoding="ascii")
+
     @contextlib.contextmanager
     def applied(self) -> Iterator[None]:
         """Processes that are started meanwhile stay in the group."""

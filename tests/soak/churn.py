@@ -6,7 +6,7 @@ import struct
 from tests.harness.local import Cluster
 from tests.soak.client import Client, Violation
 from tests.soak.scenario import VOTERS
-from tests.support import calls, wire
+from tests.support import calls, streams_group, wire
 from tests.support.login import Login
 from tests.support.wire import Body
 
@@ -50,6 +50,8 @@ def join_request(kind: str, group: str) -> Body:
     elif kind == "consumer":
         body = Body("ConsumerGroupHeartbeat", 1).string(group, "member").i32(0).string(None, None).i32(SESSION_MS)
         body.array(["lab"], Body.string).string(None, None).length(0).tags()
+    elif kind == "streams":
+        body = streams_group.Thread(0, group, "member", "lab", has_store=False).request(streams_group.JOIN)
     else:
         body = Body("ShareGroupHeartbeat", 1).string(group, "member").i32(0).string(None)
         body.array(["lab"], Body.string).tags()
@@ -59,7 +61,7 @@ def join_request(kind: str, group: str) -> Body:
 class Groups(Client):
     """A member joins a new group and vanishes. The group is deleted once its session has expired."""
 
-    kinds = ("classic", "consumer", "share")
+    kinds = ("classic", "consumer", "share", "streams")
     counters = tuple(f"{kind} groups created and removed" for kind in kinds)
     pause_seconds = 1
     max_groups = 10

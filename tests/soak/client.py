@@ -6,6 +6,7 @@ import subprocess
 import threading
 
 from tests.harness.local import Cluster
+from tests.support import calls, wire
 
 
 class Violation(Exception):
@@ -27,6 +28,17 @@ class Client:
 
     def verify(self) -> None:
         """Runs after the last fault, and a restart of all brokers."""
+
+    def connect_to_leader(self, topic: str) -> wire.Connection:
+        with self.cluster.connect() as connection:
+            leader = calls.leaders(connection, topic).get(0, -1)
+        assert leader >= 0, f"{topic} has no leader"
+        return self.cluster.connect(leader)
+
+    @staticmethod
+    def check_none_lost(topic: str, lost: set[int]) -> None:
+        if lost:
+            raise Violation(f"{topic} has lost {len(lost)} acknowledged records, such as number {min(lost)}")
 
     def run(self, stop: threading.Event) -> None:
         for turn in itertools.count():

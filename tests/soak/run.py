@@ -18,14 +18,18 @@ import threading
 from collections.abc import Iterator, Sequence
 from random import randrange
 
+from bench.common.memory_cap import MemoryCap
 from tests.harness.local import Cluster
 from tests.harness.paths import ROOT
-from tests.soak import churn, picture, verdict
+from tests.harness.ports import controller_port
+from tests.soak import churn, picture, scenario, verdict
 from tests.soak.client import Client, Violation
 from tests.soak.lab import Lab, latencies, work
 from tests.soak.link import Link
 from tests.soak.sampler import Sampler
 from tests.soak.schemas import Schemas
+from tests.soak.segments import Segments
+from tests.support import delay
 
 FOLDER = ROOT / "build/soak"
 SAMPLE_SECONDS = 10
@@ -100,12 +104,20 @@ class Soak:
 
 
 def measure(minutes: float, seed: int) -> verdict.Measurements:
-    with contextlib.closing(Cluster(FOLDER / "source", secure=True)) as source:
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(delay.delaying_device(scenario.ROUND_TRIP_MS))
+        source = stack.enter_context(contextlib.closing(Cluster(FOLDER / "source", secure=True)))
         source.start()
-        with contextlib.closing(Lab(FOLDER, minutes, seed)) as lab:
-            clients = [Schemas(lab.cluster, lab.registry_url()), Link(lab.cluster, source),
-                       churn.Connections(lab.cluster), churn.Groups(lab.cluster), churn.DeletedTopics(lab.cluster)]
-            return Soak(lab, clients).run(60 * minutes)
+        cap = stack.enter_context(MemoryCap(scenario.SURVIVOR_MEMORY_BYTES))
+        # A broker reads its limit when it starts, and the lab starts them all.
+        with cap.applied():
+            lab = stack.enter_context(contextlib.closing(Lab(FOLDER, minutes, seed)))
+        cluster = lab.cluster
+        cap.keep_only(cluster.broker(scenario.SURVIVOR)["pid"])
+        delay.delay_ports(controller_port(cluster.port), controller_port(cluster.port + scenario.SPARE))
+        clients = [Schemas(cluster, lab.registry_url()), Link(cluster, source), Segments(cluster),
+                   churn.Connections(cluster), churn.Groups(cluster), churn.DeletedTopics(cluster)]
+        return Soak(lab, clients).run(60 * minutes)
 
 
 def main() -> int:

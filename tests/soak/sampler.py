@@ -12,6 +12,7 @@ from tests.harness import usage
 from tests.harness.local import Cluster
 from tests.soak import verdict
 from tests.soak.scenario import SURVIVOR, VOTERS
+from tests.support.delay import delayed_bytes
 from tests.support.web import Metrics
 
 # A metric, and the start of its group's name. The lab's mixed group has members of both protocols.
@@ -59,7 +60,8 @@ class Sampler:
                 self._add_metrics(broker, metrics)
         for path in self.cluster.folder.glob("broker-*/broker.log"):
             self._add_log(path)
-        return {**{name: sum(peaks.values()) for name, peaks in self.peaks.items()}, **self.log_counts}
+        return {**{name: sum(peaks.values()) for name, peaks in self.peaks.items()}, **self.log_counts,
+                "bytes delayed between brokers": delayed_bytes()}
 
     def _scrape(self, broker: int) -> Metrics | None:
         with contextlib.suppress(OSError, http.client.HTTPException, AssertionError):

@@ -5,12 +5,16 @@ import random
 SURVIVOR = 0  # is never restarted, so its leaks add up
 VOTERS = (0, 1, 2)
 SPARE = 3  # joins and leaves in each round
+SURVIVOR_MEMORY_BYTES = 512 << 20
+ROUND_TRIP_MS = 4  # between brokers, as between zones
 QUIET_STEP = "load 4s"  # follows each recovery; latency is judged only here
 
 SETTINGS = ("secure", "transactions", "all group types", "churn", "bucket", "backups", "rate 150")
 OPTIONS = {
     "schema.registry.listener": "https://127.0.0.1:0",
     "balancer.settle.ms": 1000,
+    "group.streams.session.timeout.ms": 6000,
+    "group.streams.heartbeat.interval.ms": 500,
     "backup.interval.ms": 20_000,
     # The machine's own disk may be nearly full.
     "deleted.topic.min.free.percent": 0,
@@ -36,6 +40,9 @@ FAULTS = (
     "fill the disk of {victim}; load 2s",
     "slow the disk of {survivor} to 500ms; load 2s",
     "pause {survivor}",
+    "pause {victim} for 1.5s every 2s, 5 times",
+    "cut {victim} for 5s every 10s, 2 times",
+    "slow the disk of all to 1h for 4.5s every 10s, 3 times",
     "freeze the machine of the controller",
     "cut {survivor} from all",
     "reassign a partition of {survivor}",

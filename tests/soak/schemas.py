@@ -30,20 +30,17 @@ class Schemas(Client):
 
     def step(self, turn: int) -> None:
         self._replace_subject(turn)
-        with self.cluster.connect() as connection:
-            leader = calls.leaders(connection, TOPIC).get(0, -1)
-        assert leader >= 0, f"{TOPIC} has no leader"
-        with self.cluster.connect(leader) as connection:
+        with self.connect_to_leader(TOPIC) as connection:
             if calls.produce(connection, TOPIC, batch(b"no schema"))[0] == 0:
-                raise Violation(f"broker {leader} accepted a record without a schema in {TOPIC}")
+                raise Violation(f"the leader of {TOPIC} accepted a record without a schema")
             error, _ = calls.produce(connection, TOPIC, batch(framed(self.schema_id, wire.varint(turn))))
         assert error == 0, f"produce: error {error}"
         self.acknowledged.add(turn)
         self.work[VALIDATED] += 1
 
     def verify(self) -> None:
-        if lost := self.acknowledged - set(map(json.loads, self.cluster.consume(TOPIC, "--decode", "value"))):
-            raise Violation(f"{TOPIC} has lost {len(lost)} acknowledged records, such as number {min(lost)}")
+        found = set(map(json.loads, self.cluster.consume(TOPIC, "--decode", "value")))
+        self.check_none_lost(TOPIC, self.acknowledged - found)
 
     def _replace_subject(self, turn: int) -> None:
         for subject in set(self.registry.call("GET", "/subjects?deleted=true")) - {SUBJECT}:

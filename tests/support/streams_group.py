@@ -18,18 +18,19 @@ SUBTOPOLOGY = "0"
 
 
 class Thread:
-    """A member with a process of its own, in a cluster of one broker. The topology reads a topic and has a store."""
+    """A member with a process of its own, in a cluster of one broker. The topology reads a topic."""
 
-    def __init__(self, port: int, group: str, name: str, source: str) -> None:
+    def __init__(self, port: int, group: str, name: str, source: str, *, has_store: bool = True) -> None:
         self.port, self.group, self.name, self.source = port, group, name, source
         self.changelog = f"{group}-store-changelog"
+        self.has_store = has_store
         self.epoch = JOIN
         self.active: list[int] = []
         self.standby: list[int] = []
 
     def heartbeat(self) -> None:
         """Reports the tasks of the last response, and adopts the new ones."""
-        response = self._call(self._heartbeat(self.epoch))
+        response = self._call(self.request(self.epoch))
         _, self.epoch = response.string(), response.i32()
         response.i32(), response.i32(), response.i64()
         response.array(lambda status: (status.i8(), status.string(), status.tags()))
@@ -38,7 +39,7 @@ class Thread:
             self.active, self.standby = active, standby
 
     def leave(self) -> None:
-        self._call(self._heartbeat(LEAVE))
+        self._call(self.request(LEAVE))
 
     def commit(self, offset: int) -> None:
         """Commits an offset in partition 0 of the source."""
@@ -49,11 +50,12 @@ class Thread:
         response.i32(), response.length(), response.string(), response.length(), response.i32()
         assert response.i16() == 0
 
-    def _heartbeat(self, epoch: int) -> Body:
+    def request(self, epoch: int) -> Body:
         body = Body("StreamsGroupHeartbeat", 1).string(self.group, self.name).i32(epoch, 0).string(None, None)
         if epoch == JOIN:
             body.i32(SESSION_MS).i8(PRESENT).i32(0).length(1).string(SUBTOPOLOGY).array([self.source], Body.string)
-            body.length(0).length(1).string(self.changelog).i32(0).i16(0).length(0).tags()
+            body.length(0).array([self.changelog] if self.has_store else [],
+                                 lambda b, topic: b.string(topic).i32(0).i16(0).length(0).tags())
             body.length(0).length(0).length(0).tags().tags()
         else:
             body.i32(-1).i8(ABSENT)
