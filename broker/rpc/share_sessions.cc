@@ -48,10 +48,10 @@ void ShareSessions::send(base::BrokerId leader, Request request, milliseconds wa
     ++in_flight_;
     broker_->send_to(
         leader, member_frame(request, kShareVersion),
-        [self = shared_from_this(), handle = std::move(handle)](base::Result<base::Bytes> bytes) {
+        [self = shared_from_this(), handle = std::move(handle)](auto&& bytes) {
             --self->in_flight_;
             if (self->closing_) self->continue_closing();
-            else handle(std::move(bytes));
+            else handle(std::forward<decltype(bytes)>(bytes));
         },
         wait + member_request_timeout);
 }

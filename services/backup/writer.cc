@@ -47,7 +47,7 @@ base::Result<bool> has_current_key(const Objects& objects, int64_t id) {
     if (!objects.keys().has_other_keys()) return true;
     const tiering::KeyRing keys = objects.keys().without_other_keys();
     Objects limited = objects.with_keys(keys);
-    const base::Status status = read_manifest(limited, id).status();
+    base::Status status = read_manifest(limited, id).status();
     if (status.ok() || is_unreadable(status)) return status.ok();
     return status;
 }

@@ -63,8 +63,9 @@ Error not_the_leader() {
 
 template <class Method>
 auto ServedPartition::while_open(Method method) {
-    return [weak = weak_from_this(), method = std::move(method)](auto... arguments) mutable {
-        if (const auto self = weak.lock(); self && !self->closed_) method(std::move(arguments)...);
+    return [weak = weak_from_this(), method = std::move(method)](auto&&... arguments) mutable {
+        if (const auto self = weak.lock(); self && !self->closed_)
+            method(std::forward<decltype(arguments)>(arguments)...);
     };
 }
 
