@@ -55,7 +55,10 @@ def delaying_device(round_trip_ms: float) -> Iterator[None]:
 
 
 def delay_ports(first: int, last: int) -> None:
-    """Sends the loopback's TCP traffic from and to these ports through DEVICE. Call it only in a network namespace."""
+    """Sends the loopback's TCP traffic from and to these ports through DEVICE. The routes stay changed."""
+    addresses = subprocess.check_output(["ip", "-oneline", "address"], text=True).splitlines()
+    if others := {line.split()[1] for line in addresses} - {"lo", DEVICE}:
+        raise RuntimeError(f"this network also has {', '.join(sorted(others))}; run in a namespace of its own")
     subprocess.run(["sh", "-c", DETOUR.format(device=DEVICE, ports=f"{first}-{last}")], check=True)
 
 
