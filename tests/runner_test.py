@@ -11,7 +11,7 @@ import pytest
 
 from tests.harness.paths import ROOT
 from tests.runner import job, pool
-from tests.runner.groups import PYTEST
+from tests.runner.groups import PYTEST, jobs_of
 from tests.runner.job import Job, Kind
 from tests.runner.results import Count
 from tests.support.skips import require_namespaces
@@ -69,6 +69,21 @@ def test_a_job_has_its_own_ports_and_leaves_no_process(tmp_path):
     holds_lock = "exec 9>lock && flock 9 && setsid -f sleep 1000"
     assert run(tmp_path, Kind.PROGRAM, "sh", "-c", holds_lock, cwd=tmp_path).count == Count(1)
     subprocess.run(["flock", "--nonblock", tmp_path / "lock", "true"], check=True)
+
+
+def test_a_job_with_the_lab_gets_the_cpu_share_of_a_cluster(tmp_path):
+    require_namespaces()
+    if os.geteuid() != 0 or not os.path.exists("/proc/self/autogroup"):
+        pytest.skip("only root may raise the share of a session, and only on a kernel with autogroups")
+    script = "until grep 'nice -6' /proc/self/autogroup; do sleep 0.1; done"
+    assert run(tmp_path, Kind.PROGRAM, "sh", "-c", script, runs_lab=True, timeout_seconds=60).count == Count(1)
+    with_lab = {one.name for one in jobs_of(["cli", "programs"], tmp_path) if one.runs_lab}
+    assert {"tests/cluster/lab/test_lab_program.py", "tests/programs/test_failover_examples.py"} <= with_lab
+
+
+def test_a_failed_assertion_shows_its_whole_message(tmp_path):
+    (tmp_path / "test_a.py").write_text("def test_bad(): assert False, [*range(1000)]\n")
+    assert " 500, " in run(tmp_path, Kind.PYTEST, *PYTEST, "-c", ROOT / "pytest.ini", "test_a.py", cwd=tmp_path).output
 
 
 def test_simulations_leave_processors_to_the_other_tests():

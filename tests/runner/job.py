@@ -1,5 +1,6 @@
 """One test file or program, run in its own namespaces and temporary folder."""
 
+import contextlib
 import dataclasses
 import enum
 import os
@@ -16,6 +17,9 @@ from tests.harness.children import kill_after, spawn
 from tests.harness.paths import ROOT
 from tests.runner import results
 
+# Linux gives a session with this nice value almost four times the usual share of the processors.
+WHOLE_CLUSTER_NICE = -6
+
 
 class Kind(enum.Enum):
     PROGRAM = enum.auto()  # GoogleTest, or a simulation that counts as one test
@@ -31,6 +35,7 @@ class Job:
     command: Sequence[str]
     cwd: pathlib.Path = ROOT
     timeout_seconds: float = 1800
+    runs_lab: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,6 +60,8 @@ def run(job: Job, reports: pathlib.Path, environment: Mapping[str, str]) -> Outc
     with log.open("wb") as file:
         process = spawn([*namespaces.isolated(), *job.command, *options], cwd=job.cwd, env=variables,
                         stdin=subprocess.DEVNULL, stdout=file, stderr=file, start_new_session=own_session)
+    if own_session and job.runs_lab:
+        _give_share_of_cluster(process.pid)
     with kill_after(process, job.timeout_seconds):
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
@@ -69,6 +76,13 @@ def run(job: Job, reports: pathlib.Path, environment: Mapping[str, str]) -> Outc
     else:
         shutil.rmtree(scratch, ignore_errors=True)
     return Outcome(count, output, seconds, usage.ru_utime + usage.ru_stime)
+
+
+def _give_share_of_cluster(pid: int) -> None:
+    """The lab keeps three brokers and their clients in one session, where other tests have four. With a single share,
+    its steady load would leave a program no time to start. Only root may raise a share."""
+    with contextlib.suppress(OSError):
+        pathlib.Path(f"/proc/{pid}/autogroup").write_text(str(WHOLE_CLUSTER_NICE), encoding="utf-8")
 
 
 def _crashed_thread(output: str) -> str:
