@@ -145,6 +145,8 @@ struct TimestampSearch {
     static constexpr size_t max_bytes = size_t{1} << 30;
     /// kResourceExhausted if the records decompress to more than `max_record_bytes`.
     base::Result<std::optional<TimestampOffset>> run(size_t max_record_bytes = max_bytes) const;
+    /// Returns the largest timestamp from `start` to `limit`, or `target` if that is larger.
+    base::Result<base::TimestampMs> largest() const;
 };
 /// Searches that would take too long for a shard. The first that finds a record has the answer.
 using PostponedSearches = std::vector<TimestampSearch>;

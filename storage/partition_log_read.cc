@@ -152,6 +152,17 @@ base::Result<std::optional<TimestampOffset>> TimestampSearch::run(size_t max_rec
     return found;
 }
 
+base::Result<base::TimestampMs> TimestampSearch::largest() const {
+    base::TimestampMs out = target;
+    RETURN_IF_ERROR(
+        each_record(batch, max_bytes, [&](const kafka::Record& record, base::LeaderEpoch) {
+            if (record.offset >= limit) return false;
+            if (record.offset >= start) out = std::max(out, record.timestamp);
+            return true;
+        }));
+    return out;
+}
+
 base::Result<std::optional<TimestampOffset>> PartitionLog::find_timestamp(
     base::TimestampMs target, base::Offset limit, PostponedSearches* postponed) const {
     limit = std::min(limit, end());
@@ -230,11 +241,8 @@ base::Result<base::TimestampMs> PartitionLog::newest_in(const Segment& segment,
             newest = header.max_timestamp();
             continue;
         }
-        RETURN_IF_ERROR(each_record(segment, scan, [&](const kafka::Record& record) {
-            if (record.offset >= limit) return false;
-            if (record.offset >= start_) newest = std::max(newest, record.timestamp);
-            return true;
-        }));
+        const TimestampSearch search{slice_of(segment, scan), newest, start_, limit};
+        ASSIGN_OR_RETURN(newest, search.largest());
     }
 }
 

@@ -98,10 +98,19 @@ storage::LogRead Block::read(base::Offset from, base::Offset limit, uint32_t max
     return out;
 }
 
-base::TimestampMs Block::max_timestamp(base::Offset from) const {
+base::Result<base::TimestampMs> Block::max_timestamp(base::Offset from) const {
     base::TimestampMs largest = -1;
-    for (auto batch = batch_with(from); batch < batches_.end(); ++batch)
-        largest = std::max(largest, view_of(*batch).max_timestamp());
+    for (auto batch = batch_with(from); batch < batches_.end(); ++batch) {
+        const kafka::BatchView view = view_of(*batch);
+        if (view.count() == 0) continue;
+        if (view.base_offset() >= from) {
+            largest = std::max(largest, view.max_timestamp());
+            continue;
+        }
+        const storage::TimestampSearch search{
+            {shared_from_this(), batch->position, batch->size}, largest, from, end()};
+        ASSIGN_OR_RETURN(largest, search.largest());
+    }
     return largest;
 }
 

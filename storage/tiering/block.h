@@ -29,8 +29,8 @@ class Block final : public io::File, public std::enable_shared_from_this<Block> 
     storage::AbortedSearch aborted(base::Offset from, base::Offset to) const {
         return storage::AbortedSearch::among(aborted_, from, to);
     }
-    /// Returns the largest timestamp of the batch that has this offset and of those after it.
-    base::TimestampMs max_timestamp(base::Offset from) const;
+    /// Returns the largest timestamp of the records from this offset on.
+    base::Result<base::TimestampMs> max_timestamp(base::Offset from) const;
     /// Adds the batches that may have the first record at or after `start` with a timestamp of at
     /// least `target`. Returns whether one of them surely has it.
     bool add_searches(base::TimestampMs target, base::Offset start,

@@ -48,6 +48,14 @@ Lookup<Manifest> Reader::manifest_of(const TierView& view) {
     return ending_at(view.tier.end, context_.cache.manifest(folder_ + view.tier.manifest));
 }
 
+Lookup<Manifest> Reader::page_of(const Entry& entry) {
+    ASSIGN_OR_RETURN(auto page,
+                     ending_at(entry.end, context_.cache.manifest(folder_ + entry.name)));
+    if (page && std::ranges::any_of(*page, &Entry::is_page))
+        return base::data_loss("page " + folder_ + entry.name + " has a page");
+    return page;
+}
+
 base::Result<Reader::Located> Reader::locate(const TierView& view, base::Offset offset,
                                              base::TimestampMs timestamp) {
     if (view.tier.manifest.empty()) return Located{};
@@ -65,11 +73,8 @@ base::Result<Reader::Located> Reader::locate_in(const Manifest& manifest, base::
             if (block.end > offset && block.max_timestamp >= timestamp)
                 return Located{Located::found, object_key(folder_, *entry), block, entry->end};
         if (!entry->is_page()) continue;
-        ASSIGN_OR_RETURN(const auto page,
-                         ending_at(entry->end, context_.cache.manifest(folder_ + entry->name)));
+        ASSIGN_OR_RETURN(const auto page, page_of(*entry));
         if (!page) return Located{Located::loading};
-        if (std::ranges::any_of(*page, &Entry::is_page))
-            return base::data_loss("page " + folder_ + entry->name + " has a page");
         ASSIGN_OR_RETURN(Located located, locate_in(*page, offset, timestamp));
         if (located.state != Located::absent) return located;
     }
@@ -138,7 +143,7 @@ base::Result<std::optional<Reader::Search>> Reader::find(const TierView& view,
     return reported(search(view, target));
 }
 
-/// In the block that has the start, only the batches that are not deleted count.
+/// In the block that has the start, only the records that are not deleted count.
 base::Result<std::optional<base::TimestampMs>> Reader::largest_timestamp(const TierView& view) {
     ASSIGN_OR_RETURN(const auto manifest, manifest_of(view));
     if (!manifest) return std::nullopt;
@@ -147,13 +152,30 @@ base::Result<std::optional<base::TimestampMs>> Reader::largest_timestamp(const T
     if (from > manifest->front().first) {
         ASSIGN_OR_RETURN(const auto block, block_at(view, from));
         if (!block) return std::nullopt;
-        largest = std::max(largest, block->max_timestamp(from));
+        ASSIGN_OR_RETURN(largest, block->max_timestamp(from));
         from = block->end();
     }
-    for (const Entry& entry : *manifest) {
-        if (entry.is_page() && entry.end > from) largest = std::max(largest, entry.max_timestamp);
-        for (const BlockRef& block : entry.blocks)
-            if (block.end > from) largest = std::max(largest, block.max_timestamp);
+    ASSIGN_OR_RETURN(const auto later, largest_in(*manifest, from));
+    if (!later) return std::nullopt;
+    return std::max(largest, *later);
+}
+
+/// `from` is the start of a block. The result is empty while a page is loading.
+base::Result<std::optional<base::TimestampMs>> Reader::largest_in(const Manifest& manifest,
+                                                                  base::Offset from) {
+    base::TimestampMs largest = 0;
+    for (const Entry& entry : manifest) {
+        if (entry.first >= from) {
+            largest = std::max(largest, entry.max_timestamp);
+        } else if (entry.end > from && entry.is_page()) {
+            ASSIGN_OR_RETURN(const auto page, page_of(entry));
+            if (!page) return std::nullopt;
+            ASSIGN_OR_RETURN(const auto in_page, largest_in(*page, from));
+            largest = std::max(largest, in_page.value_or(0));
+        } else {
+            for (const BlockRef& block : entry.blocks)
+                if (block.end > from) largest = std::max(largest, block.max_timestamp);
+        }
     }
     return largest;
 }

@@ -52,12 +52,14 @@ class Reader {
     };
 
     Lookup<Manifest> manifest_of(const TierView&);
+    Lookup<Manifest> page_of(const Entry&);
     /// The first block that ends after the offset, and has a timestamp of at least the given one.
     base::Result<Located> locate(const TierView&, base::Offset, base::TimestampMs = INT64_MIN);
     base::Result<Located> locate_in(const Manifest&, base::Offset, base::TimestampMs);
     Lookup<Block> load(const TierView&, base::Offset, Located&);
     base::Result<std::optional<Search>> search(const TierView&, base::TimestampMs target);
     base::Result<std::optional<base::TimestampMs>> largest_timestamp(const TierView&);
+    base::Result<std::optional<base::TimestampMs>> largest_in(const Manifest&, base::Offset from);
     void widen_window(base::Offset awaited);
     void read_ahead(const TierView&, base::Offset from);
     /// Logs a failure, unless there was one lately.

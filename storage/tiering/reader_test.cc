@@ -164,5 +164,15 @@ TEST_F(ReaderTest, ATimestampIsFoundAmongTheRecordsThatAreNotDeleted) {
     EXPECT_EQ(offset_at(Reader::max_timestamp), 79);
 }
 
+TEST_F(ReaderTest, TheLargestTimestampIsNotThatOfADeletedRecord) {
+    log.newest = 2;
+    upload();
+    // The start moves through its batch, block, object and page.
+    for (tier.start = 0; tier.start < 20; ++tier.start) {
+        shards.pass(std::chrono::minutes(1));
+        EXPECT_EQ(offset_at(Reader::max_timestamp), tier.start <= 2 ? 2 : 79) << tier.start;
+    }
+}
+
 }  // namespace
 }  // namespace tiering

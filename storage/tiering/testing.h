@@ -30,11 +30,12 @@ inline KeyRing ring_of(std::string_view letters) {
     return *KeyRing::parse(text);
 }
 
-/// Each record's timestamp is ten times its offset.
-inline base::Bytes batch_at(base::Offset first, size_t value_bytes = 1) {
+/// Each record's timestamp is ten times its offset, except that of the `newest` record.
+inline base::Bytes batch_at(base::Offset first, size_t value_bytes = 1, base::Offset newest = -1) {
     kafka::BatchBuilder builder({.base_offset = first, .leader_epoch = 0});
     for (int i = 0; i < kBatchRecords; ++i)
-        builder.add(10 * (first + i), "", std::string(value_bytes, 'v'));
+        builder.add(first + i == newest ? 99'000 : 10 * (first + i), "",
+                    std::string(value_bytes, 'v'));
     return std::move(builder).build();
 }
 
@@ -53,7 +54,7 @@ class FakeLog final : public LocalLog {
             *disk_.open("/" + std::to_string(++files_), io::Open::create_new);
         const base::Offset base = end;
         for (int i = 0; i < batches; ++i, end += kBatchRecords) {
-            const base::Bytes batch = batch_at(end, value_bytes);
+            const base::Bytes batch = batch_at(end, value_bytes, newest);
             const base::View view = batch;
             CHECK(file->append({&view, 1}).ok());
         }
@@ -84,6 +85,7 @@ class FakeLog final : public LocalLog {
 
     base::Offset first = 0;
     base::Offset end = 0;
+    base::Offset newest = -1;  // see batch_at()
     std::vector<storage::AbortedTransaction> aborted_transactions;
     mutable std::vector<base::Offset> suspected;
 

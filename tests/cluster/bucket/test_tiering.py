@@ -79,6 +79,8 @@ def test_every_kind_of_reader_finds_records_that_are_only_in_the_bucket(cluster,
     queue = Group(cluster, "workers")
     wait_until(lambda: queue.alter("events", 0) == 0, "the share group has an offset")
     assert cluster("consume", "events", "--share", "workers", "-n", 200).out.splitlines() == values
+    cluster("topic", "trim", "events", "--to", 8, "--yes")
+    assert list_offset(cluster, "events", MAX_TIMESTAMP) == 199
 
 
 def test_without_the_store_a_broker_starts_accepts_records_and_keeps_them(cluster, store):
