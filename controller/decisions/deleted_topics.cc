@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/numbers.h"
 #include "common/config/broker_options.h"
 #include "common/metadata/deleted_topic.h"
 #include "common/metadata/features.h"
@@ -21,6 +22,17 @@ namespace {
 using kafka::Error;
 using kafka::ErrorCode;
 using metadata::DeletedTopic;
+
+int64_t record_retention_ms(const State& state, const metadata::Topic& topic) {
+    const auto value = [&](const char* option) {
+        return state.configs().topic(*topic.configs, option).value.value_or("");
+    };
+    int64_t out = -1;
+    return value("cleanup.policy").contains("delete") &&
+                   absl::SimpleAtoi(value("retention.ms"), &out)
+               ? out
+               : -1;
+}
 
 base::TimestampMs expiry_of(const DeletedTopic& deleted, int64_t retention_ms) {
     base::TimestampMs expiry = 0;
@@ -126,7 +138,9 @@ kafka::DescribeDeletedTopicsResponse describe_deleted_topics(
                               .topic_id = topic.id,
                               .partitions = static_cast<int32_t>(topic.partitions.size()),
                               .deleted_ms = deleted->deleted_ms,
-                              .expires_ms = expiry_of(*deleted, out.retention_ms)});
+                              .expires_ms = expiry_of(*deleted, out.retention_ms),
+                              .lost_partitions = {},
+                              .record_retention_ms = record_retention_ms(state, topic)});
         for (const auto& p : topic.partitions)
             if (remaining_witnesses(*deleted, *p).empty())
                 out.topics.back().lost_partitions.push_back(p->index);

@@ -10,6 +10,7 @@
 #include "cli/terminal/prompt.h"
 #include "cli/terminal/time_text.h"
 #include "common/base/contains.h"
+#include "common/io/shard.h"
 
 namespace cli {
 namespace {
@@ -58,6 +59,7 @@ struct TopicUndelete {
         ASSIGN_OR_RETURN(KafkaClient client, KafkaClient::connect(common));
         ASSIGN_OR_RETURN(const DeletedTopic topic, find_one(client));
         const std::string& name = new_name.empty() ? topic.name : new_name;
+        warn_of_expiry(topic, name);
         const base::Status status = alter_deleted_topic(
             client, {DeletedTopicAction::undelete, topic.topic_id, name, choice.dry_run},
             "can't undelete '" + topic.name + "'");
@@ -77,6 +79,16 @@ struct TopicUndelete {
         std::string text = "several deleted topics had the name '" + choice.name + "'";
         for (const DeletedTopic& topic : topics) text += "\n" + deletion_text(topic);
         return base::precondition(text + "\nChoose one with --id.");
+    }
+
+    static void warn_of_expiry(const DeletedTopic& topic, const std::string& name) {
+        const int64_t retention_ms = topic.record_retention_ms;
+        if (retention_ms < 0 || io::wall_clock() - topic.deleted_ms < retention_ms) return;
+        print_warning("the topic was deleted longer ago than its retention.ms=" +
+                      std::to_string(retention_ms) +
+                      ", so the next retention check removes its messages. To keep them, run this "
+                      "right after the undeletion: moldau topic alter " +
+                      name + " --set retention.ms=-1");
     }
 
     void print(const DeletedTopic& topic, const std::string& name) const {

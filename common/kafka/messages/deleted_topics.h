@@ -64,6 +64,9 @@ struct DescribeDeletedTopicsResponse {
         int64_t expires_ms = 0;
         /// Those whose in-sync replicas have all lost their disks, or were unregistered.
         std::vector<int32_t> lost_partitions;
+        /// The age at which its records expire, or -1 if they don't, or the controller does not
+        /// say.
+        int64_t record_retention_ms = -1;
 
         static void fields(auto& m, auto& f) {
             f("name", m.name);
@@ -72,6 +75,7 @@ struct DescribeDeletedTopicsResponse {
             f("deleted_ms", m.deleted_ms);
             f("expires_ms", m.expires_ms);
             f("lost_partitions", m.lost_partitions);
+            f.tag(0, "record_retention_ms", m.record_retention_ms, always, -1);
         }
         bool operator==(const Topic&) const = default;
     };

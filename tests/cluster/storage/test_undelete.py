@@ -59,6 +59,16 @@ def wait_until_erased(cluster, topic, topic_id):
     wait_until(lambda: not deleted_ids(cluster, topic) and not directories(cluster, topic_id), f"{topic} is erased")
 
 
+@pytest.mark.parametrize("topic, options, warns", [
+    ("brief", ["retention.ms=1"], True), ("lasting", ["retention.ms=1d"], False),
+    ("table", ["retention.ms=1", "cleanup.policy=compact"], False)])
+def test_undelete_warns_if_retention_will_empty_the_topic(trio, topic, options, warns):
+    trio("topic", "create", topic, *(f"--config={option}" for option in options))
+    trio("topic", "delete", topic)
+    for mode in (["--dry-run"], []):
+        assert (f"moldau topic alter {topic} --set retention.ms=-1" in trio("topic", "undelete", topic, *mode).err) == warns
+
+
 def test_a_topic_comes_back_whole(trio):
     topic_id = fill(trio, "orders", "-c", "retention.ms=-1")
     commit(trio, "billing", "orders", 120)
