@@ -4,6 +4,7 @@
 
 #include "broker/metrics/partition_changes.h"
 #include "common/base/contains.h"
+#include "common/metadata/lost_replicas.h"
 #include "common/metadata/partition_state.h"
 
 namespace broker::metrics {
@@ -11,6 +12,7 @@ namespace broker::metrics {
 void Changes::take(const metadata::Image& image, const metadata::Delta& delta,
                    base::InstantMs now) {
     for (const auto& [id, topic] : delta.removed_topics()) outages_.erase(id);
+    if (active_) unclean_elections_ += metadata::lost_sole_replicas(delta, image).size();
     for (const auto& [id, change] : delta.topics()) {
         const auto topic = image.topic(id);
         for (const auto index : change.partitions)

@@ -91,6 +91,24 @@ TEST_F(ChangesTest, OnlyTheActiveControllerCountsElections) {
     EXPECT_EQ(changes.unclean_elections(), 1u) << "who is in sync may lead";
 }
 
+TEST_F(ChangesTest, ALostSoleReplicaCountsAsAnUncleanElection) {
+    const auto replace_disk = [&](uint64_t disk) {
+        metadata::Broker broker = *image->broker(b0);
+        ++broker.epoch;
+        broker.new_disk = true;
+        broker.log_dirs = {{disk, disk}};
+        replay({metadata::broker_record(broker)});
+    };
+    changes.set_active(true, *image, now);
+    replace_disk(1);
+    EXPECT_EQ(changes.unclean_elections(), 0u) << "other replicas have the records";
+    change([](Partition& p) { p.replicas = p.isr = {b0}; });
+    replace_disk(2);
+    EXPECT_EQ(changes.unclean_elections(), 1u);
+    replace_disk(2);
+    EXPECT_EQ(changes.unclean_elections(), 1u) << "it has only restarted";
+}
+
 TEST_F(ChangesTest, CountsTheTimeWithoutALeader) {
     change([](Partition& p) { p.leader = metadata::kNoBroker; });
     now += 5000;

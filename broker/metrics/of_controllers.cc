@@ -106,7 +106,7 @@ Section of_controllers() {
              Kind::counter,
              "elections",
              {},
-             "Unclean leader elections while this was the active controller.",
+             "Unclean elections and lost sole replicas while this was the active controller.",
              [](const Scrape& s, Samples& to) { to.add(s.changes->unclean_elections()); }},
             {"moldau_failover_seconds",
              Kind::histogram,

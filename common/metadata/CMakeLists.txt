@@ -3,7 +3,7 @@ moldau_library(metadata
         broker_flags.cc deleted_topic.cc group_settings.cc
         config_notes.cc delta.cc delta_security.cc drained.cc features.cc image.cc partition_state.cc records.cc
         internal_topics.cc link.cc link_records.cc restart.cc restored_ids.cc safeguards.cc bucket.cc
-        snapshot.cc tier.cc
+        lost_replicas.cc snapshot.cc tier.cc
     DEPS base config identity proto rights)
 
 moldau_test(metadata_test

@@ -4,6 +4,7 @@
 #include "common/config/shared_options.h"
 #include "common/config/unenforced_limits.h"
 #include "common/metadata/broker_flags.h"
+#include "common/metadata/lost_replicas.h"
 #include "common/metadata/partition_state.h"
 #include "controller/decisions/broker_ids.h"
 #include "controller/decisions/shared_defaults.h"
@@ -110,18 +111,13 @@ void add_unenforced_limits(const metadata::Delta& delta, const metadata::Image& 
                                   after.topic_configs(topic->name), out);
 }
 
-/// No election shows this loss: a sole replica leads again whatever it holds.
-void add_lost_sole_replicas(const metadata::Broker* old, const metadata::Broker* now,
-                            const metadata::Image& image, Events& out) {
-    if (now == nullptr || !now->new_disk || (old != nullptr && old->log_dirs == now->log_dirs))
-        return;
-    for (const auto& [topic_name, topic] : image.topics())
-        for (const auto& p : topic->partitions)
-            if (p->replicas == BrokerIds{now->id})
-                out.push_back({Event::warning,
-                               fmt::format("[{}-{} epoch {}] the only replica is on broker {}, "
-                                           "which has a new disk: records on the old disk are lost",
-                                           topic_name, p->index, p->leader_epoch, now->id.value)});
+void add_lost_sole_replicas(const metadata::Delta& delta, const metadata::Image& after,
+                            Events& out) {
+    for (const auto& [topic, p] : metadata::lost_sole_replicas(delta, after))
+        out.push_back({Event::warning,
+                       fmt::format("[{}-{} epoch {}] the only replica is on broker {}, "
+                                   "which has a new disk: records on the old disk are lost",
+                                   topic->name, p->index, p->leader_epoch, p->replicas[0].value)});
 }
 
 std::optional<Event> election_event(const Partition& old, const Partition& now,
@@ -258,8 +254,7 @@ Events events_of(const metadata::Delta& delta, const metadata::Image& after,
     for (const auto& [id, topic] : delta.erased_topics())
         out.push_back({Event::info, fmt::format("[{}] deleted topic erased, ID {}{}", topic->name,
                                                 id.to_string(), suffix)});
-    for (const auto id : delta.brokers())
-        add_lost_sole_replicas(delta.base()->broker(id), after.broker(id), after, out);
+    add_lost_sole_replicas(delta, after, out);
     add_shared_default_events(*delta.base(), after, cause, out);
     add_unenforced_limits(delta, after, out);
     add_link_events(delta, after, cause, out);
