@@ -20,13 +20,22 @@ function row(config) {
   ];
 }
 
+const REMOVES_MESSAGES = ["cleanup.policy", "retention.bytes", "retention.ms", "min.compaction.lag.ms", "remote.storage.enable"];
+
+const removalWarning = (topic, name) => el("p", {},
+  el("strong", {}, "A change that keeps less removes messages for good."), " To see first how many: ",
+  el("code", {}, `moldau topic alter ${topic} --set ${name}=VALUE --dry-run`));
+
 function editButton(topic, { name, value: current, means, source }, changed) {
   const restore = "Use the default";
+  const danger = REMOVES_MESSAGES.includes(name);
   return el("div", { class: "actions" }, changeButton("Edit…", {
     title: `Change ${name}`,
     action: "Save",
     other: source === "this topic" && restore,
-    fields: () => [means && el("p", { class: "muted" }, means), field(`Value for ${topic}`, input("value", { value: current }))],
+    danger,
+    fields: () => [means && el("p", { class: "muted" }, means), danger && removalWarning(topic, name),
+      field(`Value for ${topic}`, input("value", { value: current }))],
     send: async (values, pressed) => {
       await post("configure-topic", { topic, configs: { [name]: pressed === restore ? null : values.get("value").trim() } });
       await changed();
