@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "cli/cluster/acls.h"
@@ -57,6 +58,7 @@ Json export_acls(const ClusterState& state) {
 Json export_quotas(const ClusterState& state) {
     Json out = Json::array();
     for (const auto& [entity, quota] : state.quotas) {
+        if (has_ambiguous_name(entity)) continue;
         Json& entry = out.emplace_back();
         for (const auto& [key, part] : kQuotaEntityKeys)
             if (const auto& name = entity.*part)
@@ -96,6 +98,11 @@ Json export_schemas(const RegistrySnapshot& snapshot) {
 }
 
 }  // namespace
+
+bool has_ambiguous_name(const rights::QuotaEntity& entity) {
+    return std::ranges::any_of(
+        kQuotaEntityKeys, [&](const auto& key) { return entity.*key.second == kDefaultEntity; });
+}
 
 Json export_document(const ClusterState& state, const Sections& sections) {
     Json out = Json::object();

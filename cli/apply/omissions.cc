@@ -1,4 +1,8 @@
 // The options that decide how a cluster behaves, but that the files can't declare.
+#include <algorithm>
+#include <ranges>
+
+#include "cli/apply/export.h"
 #include "cli/apply/session.h"
 #include "common/kafka/messages/list_config_resources.h"
 
@@ -46,6 +50,10 @@ std::vector<std::string> omitted_options(Session& session, const ClusterState& s
     };
     add("the values that topics inherit from the brokers", "moldau broker alter --all",
         std::vector(state.inherited_configs.begin(), state.inherited_configs.end()));
+    if (std::ranges::any_of(state.quotas | std::views::keys, has_ambiguous_name))
+        out.emplace_back(
+            "the export omits the quotas of a user or client id that is called <default>, because "
+            "a file means all others by that name");
     if (!is_whole_cluster) return out;
     add("the cluster's options", "moldau broker alter --all", session.retry(cluster_option_names));
     add("the options of groups", "moldau group config", session.retry(groups_with_options));

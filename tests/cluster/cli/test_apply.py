@@ -92,6 +92,15 @@ def test_an_export_names_the_options_that_it_omits(cluster: Cluster) -> None:
     assert cluster("export", "topics").err.splitlines() == [inherited]
 
 
+def test_an_export_does_not_turn_one_clients_quota_into_the_default(cluster: Cluster) -> None:
+    cluster.start()
+    cluster("quota", "set", "--client-id", "<default>", "producer_byte_rate=1")
+    cluster("quota", "set", "--default", "user", "producer_byte_rate=2")
+    exported = cluster("export", "quotas", "-o", "json")
+    assert exported.json["quotas"] == [{"user": "<default>", "producer_byte_rate": 2}]
+    assert "a user or client id that is called <default>" in exported.err
+
+
 def test_all_rejections_are_reported_before_any_change(secured: Cluster) -> None:
     apply(secured, """{topics: [{name: kept}], schemas: [{subject: kept, schema: '"int"'}]}""")
     before = secured("export").out
