@@ -153,6 +153,8 @@ std::vector<Member> members(const std::vector<BrokerFolder>& folders) {
 
 base::Result<Member> next_member(const std::vector<Member>& all) {
     const Member& last = all.back();
+    if (all.size() >= max_nodes)
+        return base::precondition("a cluster has at most " + std::to_string(max_nodes) + " nodes");
     if (last.settings.controller_port == 0)
         return base::precondition(
             "this cluster was started without controller listeners, so no broker can join it\nStop "

@@ -27,6 +27,8 @@ TEST(NextMember, HasTheNextIdAndPortsAndDoesNotVote) {
     EXPECT_THAT(all[1].settings.set, testing::ElementsAre("a=b"));
     EXPECT_EQ(voters(all), "0@127.0.0.1:19092");
     EXPECT_FALSE(next_member({member(0, 0)}).ok()) << "it has no controller listener";
+    while (all.size() < 64) all.push_back(*next_member(all));
+    EXPECT_EQ(base::message(next_member(all).status()), "a cluster has at most 64 nodes");
 }
 
 TEST(ControllerPort, IsFarFromTheKafkaPortAndNotWhereConnectionsTakeIt) {
