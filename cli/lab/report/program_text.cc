@@ -63,6 +63,9 @@ std::vector<std::string> program_notes(const ProgramRun& program) {
         out.push_back(records_are(program.before_start,
                                   "not checked: the program began to read only after them, as with "
                                   "auto.offset.reset=latest."));
+    if (program.trimmed > 0)
+        out.push_back(records_are(
+            program.trimmed, "not checked: the lab deleted them before the program read them."));
     if (program.unprocessed > 0)
         out.push_back(
             records_are(program.unprocessed, "not checked: the program never got that far."));

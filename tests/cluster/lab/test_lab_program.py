@@ -41,6 +41,7 @@ def test_a_sound_program_passes_all_faults(tmp_path):
     acknowledged = sum(partition["acknowledged"] for partition in report["partitions"])
     assert program["checked"] == acknowledged - program["trimmed"]
     assert "exactly once and in order" in result.out
+    assert "not checked: the lab deleted them before the program read them" in result.out
 
 
 def test_a_faulty_program_gets_its_likely_mistakes(tmp_path):
