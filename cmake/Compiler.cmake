@@ -17,6 +17,10 @@ function(moldau_gcc_file variable name)
     set(${variable} ${path} PARENT_SCOPE)
 endfunction()
 moldau_gcc_file(MOLDAU_STANDARD_LIBRARY libstdc++.so.6)
+# Releases use the system's libgcc_s, which lacks the newer helpers for arithmetic, such as those of std::format. This
+# archive has them, but no second unwinder.
+moldau_gcc_file(compiler_helpers libgcc.a)
+string(APPEND CMAKE_CXX_STANDARD_LIBRARIES " ${compiler_helpers}")
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # By itself, clang would take the GCC of the distribution.

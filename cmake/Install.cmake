@@ -10,6 +10,10 @@ if(MOLDAU_DEVELOPMENT)
     install(FILES /usr/share/doc/libstdc++6/copyright DESTINATION share/doc/moldau RENAME copyright.libstdc++6 OPTIONAL)
     set_target_properties(moldau PROPERTIES INSTALL_RPATH $ORIGIN/../lib/moldau)
     set_target_properties(moldau_client PROPERTIES INSTALL_RPATH $ORIGIN/moldau)
+    # By default CMake reserves room for that path with empty entries, which the loader takes for the working directory.
+    if(NOT CMAKE_BUILD_RPATH)
+        set_target_properties(moldau moldau_client PROPERTIES BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH_USE_LINK_PATH ON)
+    endif()
 endif()
 # The client library, for find_package(moldau) and pkg-config.
 install(TARGETS moldau_client LIBRARY DESTINATION lib)

@@ -1,6 +1,7 @@
 """Configuration as containers, service managers and operators meet it."""
 
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -193,6 +194,16 @@ def test_migrate_makes_a_file_to_start_from(tmp_path):
     assert taken.code == OK and "hunter2" not in taken.out
     is_now = {key["key"]: key["is"] for key in taken.json["keys"]}
     assert is_now["ssl.keystore.password"] == "used"
+
+
+@pytest.mark.parametrize("name", ["moldau", "client/libmoldau.so"])
+def test_a_binary_needs_neither_a_new_libgcc_nor_the_working_directory(name):
+    path = ROOT / "build/release" / name
+    text = subprocess.run(["readelf", "--wide", "--dynamic", "--version-info", path], check=True, capture_output=True,
+                          text=True).stdout
+    # The oldest systems that releases run on have GCC 11.
+    assert max(map(int, re.findall(r"Name: GCC_(\d+)", text))) <= 11
+    assert all(all(paths.split(":")) for paths in re.findall(r"Library r\w*path: \[(.*)\]", text))
 
 
 def test_an_installation_has_a_service_that_systemd_takes(tmp_path):
