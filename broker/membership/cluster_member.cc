@@ -118,6 +118,9 @@ base::Status ClusterMember::connect() {
         spdlog::warn("peer {} sent {}: upgrade this node to the version of Moldau that runs there",
                      member.id, what);
     };
+    events.on_foreign = [this](const raft::Member& member, const base::Uuid& cluster) {
+        foreign_calls_.record(member.id, cluster.to_string(), home().now());
+    };
     peers_ = std::make_unique<quorum::Peers>(home(), std::move(options), std::move(events));
     controller::rpc::Handlers handlers;
     handlers.call = [this](controller::rpc::Call call, auto done) {

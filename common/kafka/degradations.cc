@@ -20,7 +20,10 @@ constexpr std::string_view check_partitions =
     "Clients get errors from that node. Its log has the cause. To let other brokers lead "
     "meanwhile: moldau broker drain ID";
 constexpr std::string_view recover_or_stop =
-    "If the controllers have lost their disks, this is a new, empty cluster: stop its nodes, empty "
+    "If only this node should be in the caller's cluster, it was once started without the right "
+    "controller.quorum.voters: copy what clients have written to it, stop it, and empty its "
+    "directories. If all controllers have lost their disks, this is a new, empty cluster: stop its "
+    "nodes, empty "
     "their directories, and recover on the node that calls (moldau controller recover --help). "
     "Otherwise stop the node that calls, or correct its controller.quorum.voters.";
 
@@ -51,8 +54,8 @@ constexpr auto all_degradation_kinds = std::to_array<DegradationKind>({
      .remedy = "Raise the node's memory limit before the kernel kills it, as a start needs no "
                "less. Then look for too many replicas, groups, or producers that write only once."},
     {.cause = Degradation::shared_address,
-     .remedy = "Give each broker an address of its own in advertised.listeners, or set "
-               "single.endpoint=true if they are behind one load balancer."},
+     .remedy = "Give each broker an address of its own in advertised.listeners. If they are "
+               "behind one load balancer, set single.endpoint=HOST:PORT instead."},
     {.cause = Degradation::failing_produces, .remedy = check_partitions},
     {.cause = Degradation::failing_fetches, .remedy = check_partitions},
     {.cause = Degradation::foreign_node, .remedy = recover_or_stop},

@@ -110,8 +110,10 @@ class Inbound::Stream final : public grpc::ServerBidiReactor<grpc::ByteBuffer, g
 
     void enter() {
         const auto version = admit();
+        const auto& [cluster, from, to] = hello_.link;
+        if (cluster != state_->cluster && to.id == state_->self.id)
+            state_->events.on_foreign(hello_.link);
         if (!version.ok()) return finish(version.status());
-        const auto& from = hello_.link.from;
         if (const auto older = state_->streams.find(from); older != state_->streams.end())
             older->second->finish(absl::AbortedError("a newer stream has taken its place"));
         state_->streams.emplace(from, this);

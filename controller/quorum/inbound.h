@@ -29,6 +29,7 @@ class Inbound {
         base::Function<void()> on_left;
         /// Once a stream: see Received.
         base::Function<void(const raft::Member&, const std::string&)> on_unsupported;
+        base::Function<void(const Link&)> on_foreign;  // see PeerEvents
     };
     Inbound(io::Shard& home, const base::Uuid& cluster, const raft::Member& self, Events);
     ~Inbound();

@@ -18,6 +18,9 @@ Peers::Peers(io::Shard& home, PeerOptions options, PeerEvents events)
                         [this] { update_links(); },
                         [this](const raft::Member& from, const std::string& what) {
                             events_.on_unsupported(from, what);
+                        },
+                        [this](const Link& link) {
+                            if (events_.on_foreign) events_.on_foreign(link.from, link.cluster);
                         }});
     inbound_->keep(in_flight_.enter());
 }

@@ -69,6 +69,8 @@ struct PeerEvents {
     base::Function<void(const raft::Member&, Trouble, const base::Status&)> on_unreachable;
     /// A newer version of Moldau runs there, and sends what this one does not know. Once a stream.
     base::Function<void(const raft::Member&, const std::string& what)> on_unsupported;
+    /// A member of another cluster has taken this node for its peer of the same id. It may be null.
+    base::Function<void(const raft::Member&, const base::Uuid& cluster)> on_foreign;
 };
 
 /// Carries messages between this member of a Raft group and the others, over the gRPC streams of

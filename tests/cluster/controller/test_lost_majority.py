@@ -247,6 +247,26 @@ def test_a_new_cluster_is_degraded_once_the_brokers_of_the_old_one_call(unstarte
     wait_until(lambda: not causes(), "the calls have ended")
 
 
+def test_a_node_that_was_once_started_alone_is_not_healthy(unstarted: Site) -> None:
+    site = unstarted
+    site.serve(*ALL)
+    site.wait_for_voters(*ALL)
+    site.kill(1)
+    site.lose(1)
+    configuration = site.properties(1).read_text(encoding="utf-8")
+    site.add_properties(1, f"controller.quorum.voters=1@{site.controller_address(1)}\ncluster.id=\n")
+    site.serve(1)
+    site.kill(1)
+    site.properties(1).write_text(configuration, encoding="utf-8")
+    site.serve(1)
+
+    def causes() -> list[str]:
+        status = moldau("cluster", "status", "-o", "json", "-b", site.address(1))
+        return [node["cause"] for node in status.json["degraded_nodes"]]
+
+    wait_until(lambda: causes() == ["foreign_node"], "the status names the other cluster")
+
+
 def test_a_configured_controller_without_a_vote_is_named(unstarted: Site) -> None:
     site = unstarted
     site.assign_roles({0: "broker,controller", 1: "broker", 2: "broker"})
