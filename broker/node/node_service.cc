@@ -41,8 +41,24 @@ metadata::Broker description(const Settings& settings, const std::vector<uint16_
     return out;
 }
 
-/// A listener on loopback may be meant for local tools, so it counts only if all others are shared
-/// too.
+/// Says why clients can't tell the two brokers apart at `own`; empty if they can. A listener on
+/// loopback may be meant for local tools, so it counts only if all others are shared too, or if the
+/// other broker has a real name and the same port. On that one's machine it then leads to that one.
+std::string address_conflict(const metadata::Endpoint& own, const metadata::Broker& self,
+                             const metadata::Broker& other) {
+    const std::string address = io::host_port(own.host, own.port);
+    const bool is_local = io::is_loopback(own.host);
+    if (base::contains(other.endpoints, own) && (!is_local || other.endpoints == self.endpoints))
+        return fmt::format("broker {} advertises its address {} too", other.id.value, address);
+    for (const auto& theirs : other.endpoints)
+        if (is_local && theirs.listener == own.listener && theirs.port == own.port &&
+            !io::is_loopback(theirs.host))
+            return fmt::format(
+                "it advertises {}, which other machines can't reach, but broker {} advertises {}",
+                address, other.id.value, io::host_port(theirs.host, theirs.port));
+    return "";
+}
+
 std::optional<kafka::Degradation> shared_address(const metadata::Image& image,
                                                  const Settings& settings) {
     const auto* self = image.broker(settings.id);
@@ -50,13 +66,10 @@ std::optional<kafka::Degradation> shared_address(const metadata::Image& image,
     for (const auto& [id, other] : image.brokers()) {
         if (id == settings.id || other->fenced) continue;
         for (const auto& own : self->endpoints)
-            if (base::contains(other->endpoints, own) &&
-                (!io::is_loopback(own.host) || other->endpoints == self->endpoints))
-                return kafka::Degradation{
-                    .cause = kafka::Degradation::shared_address,
-                    .directory = {},
-                    .message = fmt::format("broker {} advertises its address {} too", id.value,
-                                           io::host_port(own.host, own.port))};
+            if (auto conflict = address_conflict(own, *self, *other); !conflict.empty())
+                return kafka::Degradation{.cause = kafka::Degradation::shared_address,
+                                          .directory = {},
+                                          .message = std::move(conflict)};
     }
     return std::nullopt;
 }

@@ -76,6 +76,15 @@ def test_two_brokers_that_advertise_one_address(three: Cluster) -> None:
                "the metric names it too")
 
 
+def test_one_broker_that_advertises_localhost(three: Cluster) -> None:
+    three.start()
+    three.local("kill", 2)
+    three.local("start", 2, f"--set=advertised.listeners=PLAINTEXT://moldau-2.invalid:{three.port}")
+    wait_until(lambda: Metrics(three, 0)("moldau_node_degraded", cause="shared_address", log_dir="") == 1,
+               "the broker with the same port on localhost is degraded")
+    assert Metrics(three, 1)("moldau_node_degraded", cause="shared_address", log_dir="") == 0
+
+
 def test_a_broker_that_advertises_the_address_of_another_cluster(three: Cluster, tmp_path: pathlib.Path) -> None:
     three.start()
     with contextlib.closing(Cluster(tmp_path / "other")) as other:
