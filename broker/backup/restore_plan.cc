@@ -190,6 +190,10 @@ void add_restore_warnings(const Settings& settings, RestorePlan& plan) {
         plan.warnings.emplace_back(
             "the backup has ACLs, but this node has no authorizer.class.name, so it allows "
             "everything");
+    if (!std::ranges::all_of(settings.log_dirs, [](auto& path) { return path.starts_with('/'); }))
+        plan.warnings.emplace_back(
+            "log.dirs is a relative path, so the node finds the data only if it starts in this "
+            "working directory. A service has its own, such as /var/lib/moldau/node");
     if (!image.links().empty())
         plan.warnings.emplace_back(
             "links are paused, and need the old cluster's link secret: moldau link resume NAME");

@@ -1,7 +1,10 @@
 // restore node and restore topic.
 #include <cstdio>
+#include <filesystem>
 #include <nlohmann/json.hpp>
+#include <set>
 
+#include "absl/strings/str_join.h"
 #include "broker/backup/node_restore.h"
 #include "broker/exposure.h"
 #include "cli/backups/backup_choice.h"
@@ -112,6 +115,13 @@ struct RestoreNode : RestoreCommand {
         return out;
     }
 
+    static std::set<std::string> directories(const broker::Settings& settings) {
+        std::set<std::string> out{std::filesystem::absolute(settings.metadata_dir)};
+        for (const std::string& path : settings.log_dirs)
+            out.insert(std::filesystem::absolute(path));
+        return out;
+    }
+
     static std::string size_text(const std::vector<broker::RestorePlan::Partition>& partitions) {
         return counted(std::ssize(partitions), "partition") + ", " +
                bytes_text(static_cast<int64_t>(broker::total_bytes(partitions)));
@@ -125,6 +135,8 @@ struct RestoreNode : RestoreCommand {
         const std::string node = "node " + std::to_string(settings.id.value);
         text += node + " gets " + (settings.id == plan.founder ? "the metadata and " : "") +
                 size_text(plan.replicas) + "\n";
+        text +=
+            "its directories: " + displayable(absl::StrJoin(directories(settings), ", ")) + "\n";
         if (!plan.tiers.empty())
             text +=
                 node + " copies the tiers to the new bucket.url: " + size_text(plan.tiers) + "\n";
@@ -149,6 +161,7 @@ struct RestoreNode : RestoreCommand {
                 {"cluster", plan.target.cluster_id},
                 {"brokers", metadata::plain_ids(plan.target.brokers)},
                 {"node", settings.id.value},
+                {"directories", directories(settings)},
                 {"replicas", plan.replicas.size()},
                 {"replica_bytes", broker::total_bytes(plan.replicas)},
                 {"tier_bytes",
