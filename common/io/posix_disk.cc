@@ -299,6 +299,10 @@ class PosixDisk : public Disk {
     base::Result<std::unique_ptr<DirectoryLock>> lock(const std::string& directory) override {
         std::string path = directory + "/" + kLockFile;
         Descriptor fd(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+        // kFailedPrecondition would mean that waiting helps.
+        if (!fd.is_open() && errno == EACCES)
+            return absl::PermissionDeniedError(
+                path + ": open: Permission denied. The node's user must own all of " + directory);
         if (!fd.is_open()) return errno_status(errno, path + ": open");
         if (uninterrupted([&] { return ::flock(fd.get(), LOCK_EX | LOCK_NB); }) != 0) {
             if (errno == EWOULDBLOCK)

@@ -56,6 +56,7 @@ class Cluster:
     def __init__(self, brokers: int = 3, options: Mapping[str, object] | None = None, secure: bool = False,
                  disk_faults: bool = False) -> None:
         self._program = _find_program()
+        self._has_disk_faults = disk_faults
         # Variables meant for the application under test would configure the brokers, or select another cluster.
         self._environment = {name: value for name, value in os.environ.items()
                              if not name.startswith(("KAFKA_", "MOLDAU_")) and name != "CLUSTER_ID"}
@@ -144,15 +145,15 @@ class Cluster:
 
     def slow_disk(self, broker: int, seconds: float = 1) -> None:
         """Delays each sync of the broker, until heal()."""
-        self._local("disk slow", broker, f"--by={round(seconds * 1000)}ms")
+        self._break_disk("disk slow", broker, f"--by={round(seconds * 1000)}ms")
 
     def fill_disk(self, broker: int) -> None:
         """Leaves the broker no free space, until heal()."""
-        self._local("disk fill", broker)
+        self._break_disk("disk fill", broker)
 
     def fail_disk(self, broker: int) -> None:
         """Fails each sync of the broker, until heal(), which also restarts it."""
-        self._local("disk fail", broker)
+        self._break_disk("disk fail", broker)
 
     def lose_disk(self, broker: int) -> None:
         """Kills the broker, and deletes its data."""
@@ -160,7 +161,7 @@ class Cluster:
 
     def lose_power(self, *brokers: int) -> None:
         """Kills the brokers at once, and discards a random part of what they had not synced."""
-        self._local("lose-power", *brokers)
+        self._break_disk("lose-power", *brokers)
 
     def create_topic(self, topic: str, partitions: int = 1, configs: Mapping[str, object] | None = None,
                      replication_factor: int | None = None) -> None:
@@ -185,6 +186,12 @@ class Cluster:
     def logs(self, lines: int = 100) -> str:
         """The end of the brokers' logs."""
         return self._run("local", "logs", "--dir", self.directory, "--tail", lines)
+
+    def _break_disk(self, verb: str, *arguments: object) -> None:
+        if not self._has_disk_faults:
+            raise ClusterError("this cluster was started without disk faults. Mark the test with "
+                               "@pytest.mark.moldau(disk_faults=True), or pass disk_faults=True to Cluster")
+        self._local(verb, *arguments)
 
     def _local(self, verb: str, *arguments: object) -> Any:
         return json.loads(self._run("local", *verb.split(), "--dir", self.directory, "-o", "json", *arguments))

@@ -140,8 +140,9 @@ base::Result<std::optional<std::string>> Program::supervise() {
         Clock::now() < started_at_ + min_restart_interval)
         return std::nullopt;
     std::string what = "the program exited" + collect_ending(*current_);
+    // An overloaded machine would be taken as the reason for a failed precondition.
     if (records().progress().outputs == 0)
-        return base::precondition(what + " before its first output" + log_tail());
+        return base::invalid(what + " before its first output" + log_tail());
     ++exits_;
     // It may need a port or a directory that the frozen instance holds.
     what += has_frozen_ ? " beside its frozen instance, so that was killed" : "";

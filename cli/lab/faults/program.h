@@ -37,7 +37,7 @@ class Program {
     /// Only for actions for which acts_on_program() holds.
     base::Status execute(FaultAction);
     /// Restarts a program that has exited, and then returns a sentence that says so.
-    /// kFailedPrecondition: it has exited before its first output.
+    /// kInvalidArgument: it has exited before its first output.
     base::Result<std::optional<std::string>> supervise();
     /// Kills a program that hangs, and starts it again.
     base::Status restart();

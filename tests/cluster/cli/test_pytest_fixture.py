@@ -76,7 +76,7 @@ def test_a_second_failover_and_an_outage():
 
 
 def test_disk_faults_need_to_be_enabled():
-    with Cluster(brokers=1) as cluster, pytest.raises(ClusterError, match="without disk faults"):
+    with Cluster(brokers=1) as cluster, pytest.raises(ClusterError, match="without disk faults.*disk_faults=True"):
         cluster.lose_power(0)
     with Cluster(brokers=1, disk_faults=True) as cluster:
         for inject, fault in ((cluster.slow_disk, "slow"), (cluster.fill_disk, "full"), (cluster.fail_disk, "failed")):
