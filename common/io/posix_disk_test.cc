@@ -56,6 +56,17 @@ TEST_F(PosixDiskTest, ALockHoldsAgainstOtherProcessesAndEndsWithItsHolder) {
     EXPECT_TRUE(disk_->lock(root_).ok());
 }
 
+TEST_F(PosixDiskTest, ALockFileOfAnotherUserIsNotCalledInUse) {
+    ASSERT_TRUE(disk_->lock(root_).ok());
+    std::filesystem::permissions(root_ + "/.lock", std::filesystem::perms::none);
+    const int is_denied = in_child([&] {
+        constexpr uid_t nobody = 65534;
+        if (::geteuid() == 0 && ::setuid(nobody) != 0) return 0;
+        return absl::IsPermissionDenied(disk_->lock(root_).status()) ? 1 : 0;
+    });
+    EXPECT_EQ(is_denied, 1);
+}
+
 TEST_F(PosixDiskTest, FilesAreNotInheritedByPrograms) {
     auto file = disk_->open(root_ + "/f", Open::create);
     ASSERT_TRUE(file.ok());

@@ -168,11 +168,11 @@ def test_the_chart_scales_both_ways_without_restarting_pods() -> None:
     roll_out()
     wait_for_the_policy()
     before = uids("pods", *PODS)
-    upgrade(5)
+    assert "WARNING" not in upgrade(5)
     roll_out()
     assert "moldau cluster resize 3 --wait" in upgrade(3, code=1)
     moldau("cluster", "resize", 3, "--wait")
     kubectl("wait", "--for=condition=Ready=false", "pod/moldau-3", "pod/moldau-4", TIMEOUT)
-    upgrade(3)
+    assert "lowers replicas from 5 to 3" in upgrade(3)
     kubectl("wait", "--for=delete", "pod/moldau-3", "pod/moldau-4", TIMEOUT)
     assert uids("pods", *PODS) == before

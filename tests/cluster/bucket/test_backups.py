@@ -138,7 +138,9 @@ def test_a_restore_overwrites_nothing(single, store, tmp_path):
     single.configure(f"bucket.url={store.another_url('restored')}")
     wrong_key = tiered.key_setting(tmp_path / "wrong", "b")
     assert "not in bucket.key.file" in single.offline("restore", "node", "--set", wrong_key, code=ERROR).err
-    single.offline("restore", "node", "--dry-run")
+    plan = single.offline("restore", "node", "--dry-run")
+    assert f"its directories: {single.home(0)}/data\n" in plan.out and "relative" not in plan.err
+    assert "log.dirs is a relative path" in single.offline("restore", "node", "--dry-run", "--set", "log.dirs=blank").err
     assert not (single.home(0) / "data").exists()
 
     single.restore()
