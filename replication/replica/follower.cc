@@ -41,12 +41,19 @@ Effects Replica::attach_answered(const AttachReply& reply, InstantMs now) {
     Effects e;
     auto* follower = std::get_if<Follower>(&role_);
     if (follower != nullptr && reply.epoch > row_.epoch) follower->released = true;
+    // On a busy link a reply queues behind records. If every Attach were repeated before its reply
+    // arrives, none would count, and the records for each would keep the link busy for ever.
+    constexpr int max_doublings = 6;
+    if (follower != nullptr && reply.epoch == row_.epoch && reply.session < follower->session &&
+        follower->state == Follower::asking)
+        follower->late_replies = std::min(follower->late_replies + 1, max_doublings);
     if (follower == nullptr || follower->state != Follower::asking ||
         reply.session != follower->session || reply.epoch != row_.epoch)
         return e;
     if (const auto* accepted = std::get_if<Accepted>(&reply.outcome)) {
         follower->state = Follower::following;
         follower->lost = false;
+        follower->late_replies = 0;
         follower->probe = 0;
         follower->told_held = follower->told_synced = follower->told_start = -1;
         start_at(std::min(accepted->start, log_.end()), e);
@@ -63,6 +70,7 @@ Effects Replica::attach_answered(const AttachReply& reply, InstantMs now) {
         cut(*follower, {.to = anew->at, .restart = true}, e);
     } else {
         follower->asked_at = now;  // so long to wait
+        follower->late_replies = 0;
     }
     return e;
 }
@@ -165,6 +173,7 @@ Effects Replica::leader_lost(InstantMs now) {
     auto* follower = std::get_if<Follower>(&role_);
     if (follower == nullptr) return e;
     follower->lost = true;
+    follower->late_replies = 0;
     if (follower->state != Follower::cutting) ask(*follower, e, now);
     return e;
 }

@@ -209,7 +209,8 @@ Effects Replica::tick(InstantMs now) {
         send_again(*leader, e, now);
         review(*leader, e, now);
     } else if (auto* follower = std::get_if<Follower>(&role_)) {
-        if (follower->state == Follower::asking && now - follower->asked_at >= options_.retry_ms)
+        if (follower->state == Follower::asking &&
+            now - follower->asked_at >= options_.retry_ms << follower->late_replies)
             ask(*follower, e, now);
     } else if (gives_up()) {
         resign(e, now);

@@ -313,7 +313,8 @@ class Replica {
         State state = asking;
         uint64_t session = 0;
         InstantMs asked_at = 0;
-        Offset reported = 0;  // the leader's high watermark
+        int late_replies = 0;  // came after the next Attach was sent; each doubles the wait
+        Offset reported = 0;   // the leader's high watermark
         Offset told_held = -1;
         Offset told_synced = -1;
         Offset told_start = -1;

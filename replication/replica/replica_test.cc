@@ -211,6 +211,20 @@ TEST_F(ReplicaTest, AFollowerCutsItsLogUntilItIsPartOfTheLeaders) {
     EXPECT_EQ(core.high_watermark(), 10) << "no more than it has";
 }
 
+TEST_F(ReplicaTest, AFollowerAttachesEvenIfEachReplyTakesLongerThanItsRetry) {
+    constexpr InstantMs delay_ms = 20 * kOptions.retry_ms;
+    std::map<InstantMs, uint64_t> sessions_by_arrival;
+    for (Effects e = core.assign(row(1, 1, {b}, b), now); !core.following(); e = core.tick(++now)) {
+        ASSERT_LT(now, 3 * delay_ms);
+        if (const auto attach = sent_attach(e))
+            sessions_by_arrival[now + delay_ms] = attach->session;
+        if (const auto reply = sessions_by_arrival.extract(now))
+            core.attach_answered({1, reply.mapped(), Accepted{0}}, now);
+    }
+    ASSERT_TRUE(sent_attach(core.leader_lost(now)));
+    EXPECT_TRUE(sent_attach(core.tick(now + kOptions.retry_ms))) << "a new stream is not slow";
+}
+
 TEST_F(ReplicaTest, AFollowerTakesWhatComesNextAndAcknowledgesIt) {
     core.assign(row(1, 1, {b, me}, b), now);
     core.attach_answered({1, 1, Accepted{0}}, now);
