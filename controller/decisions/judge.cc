@@ -32,11 +32,28 @@ constexpr InstantMs kMaxRoundTripMs = 500;
 /// A record waits for up to two syncs of a follower, and the measured lag is up to twice the delay.
 /// Twice that is not the follower's fault.
 constexpr int64_t kUnexplainedLag = 8;
+/// Followers that are all in one other rack may trail only because the link between the two sites
+/// is saturated. A demotion would leave new records in their site alone, so producers slow down
+/// instead, until the lag is this many times replica.slow.threshold.ms.
+constexpr int64_t kFarLag = 60;
 /// Below this a wait is ordinary, also where replica.slow.threshold.ms is 0.
 constexpr InstantMs kDefaultSlowMs = 500;
 
 size_t count_of(const std::vector<BrokerId>& ids, const auto& predicate) {
     return static_cast<size_t>(std::ranges::count_if(ids, predicate));
+}
+
+bool are_in_one_other_rack(const metadata::Image& image, BrokerId leader,
+                           const std::vector<kafka::BrokerSymptoms::Follower>& followers) {
+    const auto rack_of = [&](int32_t id) {
+        const metadata::Broker* broker = image.broker(BrokerId{id});
+        return broker == nullptr ? std::nullopt : broker->rack;
+    };
+    if (followers.empty()) return false;
+    const auto own = rack_of(leader.value), theirs = rack_of(followers.front().id);
+    return own && theirs && own != theirs && std::ranges::all_of(followers, [&](const auto& one) {
+               return rack_of(one.id) == theirs;
+           });
 }
 
 }  // namespace
@@ -72,7 +89,7 @@ void Judge::tick(const metadata::Image& image, Sessions& sessions, InstantMs now
     }
     size_t in_service = 0, sick = 0;
     for (auto& [id, broker] : cases_) {
-        broker.has_slow_network = has_slow_network(id, broker);
+        broker.has_slow_network = has_slow_network(image, id, broker);
         note_trouble(broker);
         if (!image.active(id)) continue;
         ++in_service;
@@ -83,11 +100,13 @@ void Judge::tick(const metadata::Image& image, Sessions& sessions, InstantMs now
 
 /// One trailing follower may be the sick one itself, so it takes two. A follower doesn't count if
 /// its own state explains the lag, if it receives plenty, or if it has as many trailing followers.
-bool Judge::has_slow_network(BrokerId id, const Case& leader) const {
+bool Judge::has_slow_network(const metadata::Image& image, BrokerId id, const Case& leader) const {
     const auto& trailing = leader.symptoms.trailing_followers;
+    const InstantMs min_lag_ms =
+        are_in_one_other_rack(image, id, trailing) ? kFarLag * slow_ms_ : 0;
     const auto is_witness = [&](const kafka::BrokerSymptoms::Follower& report) {
         const auto found = cases_.find(BrokerId{report.id});
-        if (found == cases_.end()) return false;
+        if (found == cases_.end() || report.lag_ms < min_lag_ms) return false;
         const Case& follower = found->second;
         return follower.silence_ms == 0 && follower.wait_ms * kUnexplainedLag < report.lag_ms &&
                !base::contains(follower.symptoms.busy_leaders, id.value) &&
@@ -209,7 +228,7 @@ bool Judge::keeps_fenced(const State& state, BrokerId id) const {
 Judge::Sentence Judge::sentence(const State& state, BrokerId id, int64_t index) {
     Case& broker = cases_.at(id);
     broker.is_fenced_for_stall = false;
-    broker.has_slow_network = has_slow_network(id, broker);
+    broker.has_slow_network = has_slow_network(state.image, id, broker);
     broker.demotion.is_pardoned = is_needed(state.image, id);
     if (broker.demotion.is_pardoned && broker.demotion.cause == kafka::Degradation::unresponsive) {
         broker.probation.pardon();

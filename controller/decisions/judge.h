@@ -78,7 +78,7 @@ class Judge {
     };
 
     bool is_waiting(const Case&) const;
-    bool has_slow_network(base::BrokerId, const Case&) const;
+    bool has_slow_network(const metadata::Image&, base::BrokerId, const Case&) const;
     void add_time(Case&, bool counts, base::InstantMs elapsed_ms);
     void note_trouble(Case&) const;
     bool is_needed(const metadata::Image&, base::BrokerId) const;

@@ -147,6 +147,23 @@ TEST_F(JudgeTest, ALeaderThatTwoHealthyFollowersTrailIsReplaced) {
     EXPECT_EQ(demotion(k0), "slow_network");
 }
 
+TEST_F(JudgeTest, ALeaderAtTheFarEndOfASaturatedLinkIsReplacedOnlyIfItsFollowersFallBehind) {
+    for (const BrokerId id : {k0, k1, k2}) {
+        metadata::Broker broker = *cluster.image()->broker(id);
+        broker.rack = id == k0 ? "far" : "near";
+        cluster.replay({metadata::broker_record(broker)});
+    }
+    beats[0].symptoms.trailing_followers = {{1, 20'000}, {2, 20'000}};
+    pass(60'000);
+    EXPECT_FALSE(sentence(k0));
+    EXPECT_EQ(demotion(k0), "");
+    ASSERT_EQ(leader(), k0);
+    beats[0].symptoms.trailing_followers = {{1, 30'000}, {2, 30'000}};
+    pass(3500);
+    EXPECT_FALSE(sentence(k0));
+    EXPECT_EQ(leader(), k1);
+}
+
 TEST_F(JudgeTest, ADeadBrokerThatIsStillBeingFencedIsNoWitness) {
     beats[0].symptoms.trailing_followers = {{1, 1000}, {2, 1000}};
     beats.erase(1);
