@@ -70,9 +70,12 @@ void PartitionLog::follow_journal() {
         if (mark_ != durable_) awaited_ = Journaled{durable_, last_frame_};
     }
     if (mark_.offset < end()) return;
-    for (const auto& file : dirty_)
-        if (file->path().ends_with(segment_suffix)) file->mark_synced();
-    if (mark_ == end_mark()) std::erase(dirty_, active().file());
+    // An idle log would otherwise keep its closed segments open, even after they are deleted.
+    std::erase_if(dirty_, [this](const auto& file) {
+        if (!file->path().ends_with(segment_suffix)) return false;
+        file->mark_synced();
+        return mark_ == end_mark() || file != active().file();
+    });
 }
 
 base::Status PartitionLog::leave_journal() {

@@ -25,6 +25,19 @@ TEST_F(JournalTest, OneSyncOfTheJournalKeepsRecordsThroughAPowerLoss) {
     }
 }
 
+TEST_F(JournalTest, AnIdleLogKeepsNoDeletedSegmentOpen) {
+    config.retention_ms = 1000;
+    start_with_a_synced_record();
+    append_many(3);
+    ASSERT_TRUE(share_sync());
+    const std::weak_ptr<const io::File> file = log->read(0, 4, 1 << 20, true)->slices.at(0).file;
+    const base::TimestampMs later = now + 60'000;
+    ASSERT_EQ(log->apply_retention(4, later).value_or(0), 1);
+    ASSERT_TRUE(journal->write_back().ok());
+    ASSERT_TRUE(log->maintain(later).ok());
+    EXPECT_TRUE(file.expired());
+}
+
 TEST_F(JournalTest, TruncatedRecordsAreNotReplayed) {
     for (uint64_t seed = 0; seed < 30; ++seed) {
         use_new_disk(seed);
