@@ -24,6 +24,7 @@ NodeReporter::NodeReporter(io::Shard& home, ControllerLink& link, const Settings
       request_{.node_id = settings.id.value, .disk = disk, .is_broker = settings.cluster.broker} {
     for (const auto& [name, value] : config::shared_entries(settings.static_configs))
         request_.options.push_back({name, value});
+    request_.memory_limit_bytes = static_cast<int64_t>(settings.memory_limit_bytes);
     send();
 }
 

@@ -20,7 +20,6 @@ using CheckedTopic = Inspection::Topic;
 
 // These follow the table in docs/production.md.
 constexpr int64_t kBaseMemoryBytes = int64_t{512} << 20;
-constexpr int64_t kMemoryBytesPerReplica = 8000;
 constexpr int64_t kFilesPerReplica = 2;
 constexpr int64_t kFilesForOlderSegments = 4096;
 constexpr int64_t kMaxDiskPercent = 80;
@@ -265,7 +264,7 @@ void check_process_limits(Review& review, const CheckedBroker& broker, int64_t r
         review.add(Outcome::fail,
                    absl::StrCat(subject, "it may open ", allowed, " files", need, files),
                    "Raise its hard limit: LimitNOFILE=, or --ulimit nofile=.");
-    const int64_t memory = kBaseMemoryBytes + kMemoryBytesPerReplica * replicas;
+    const int64_t memory = kBaseMemoryBytes + config::memory_bytes_per_replica * replicas;
     if (const int64_t allowed = limit(config::kMemoryLimitBytes); allowed > 0 && allowed < memory)
         review.add(
             Outcome::fail,

@@ -11,6 +11,9 @@
 
 namespace config {
 
+/// The estimate of docs/production.md. An idle replica takes about two thirds of it.
+inline constexpr int64_t memory_bytes_per_replica = 8000;
+
 inline constexpr const char* topic_max_partitions = "topic.max.partitions";
 inline constexpr const char* topic_min_replicas = "topic.min.replication.factor";
 inline constexpr const char* topic_max_replicas = "topic.max.replication.factor";

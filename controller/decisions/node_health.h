@@ -34,6 +34,10 @@ class NodeHealth {
     /// By group, topic and partition.
     std::vector<kafka::BlockedQueue> blocked_queues(base::InstantMs now) const;
 
+    /// A limit is kept while its broker is down, because that broker still gets replicas.
+    void report_memory_limit(base::BrokerId id, int64_t bytes) { memory_limits_[id] = bytes; }
+    const std::map<base::BrokerId, int64_t>& memory_limits() const { return memory_limits_; }
+
   private:
     template <class T>
     struct Report {
@@ -50,6 +54,7 @@ class NodeHealth {
     std::map<base::BrokerId, Report<int32_t>> sync_times_;
     Lists<kafka::Degradation> degradations_;
     Lists<kafka::BlockedQueue> blocked_queues_;
+    std::map<base::BrokerId, int64_t> memory_limits_;
 };
 
 }  // namespace controller

@@ -1,5 +1,6 @@
 #include "controller/decisions/tenant_limits.h"
 
+#include <ranges>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -77,32 +78,60 @@ std::optional<Error> contradictory_limits_error(const config::Configs& configs) 
                               config::topic_max_replicas, ", so no topic could be created")};
 }
 
-CreationLimits::CreationLimits(const State& state, std::optional<Tenant> tenant)
+CreationLimits::CreationLimits(const State& state, std::optional<Tenant> tenant,
+                               MemoryLimits memory_limits)
     : state_(state),
       tenant_(std::move(tenant)),
+      memory_limits_(std::move(memory_limits)),
       config_limits_(config_limits_of(state)),
       overrides_(config::parse_partition_overrides(
           state.configs().broker_string(config::user_partition_overrides))) {}
 
-std::optional<Error> CreationLimits::creation_error(std::string_view topic, size_t partitions,
-                                                    size_t replicas,
+std::optional<Error> CreationLimits::creation_error(std::string_view topic,
+                                                    const Assignment& assignment,
                                                     const config::Configs& configs) {
     if (is_brokers_topic(topic, configs)) return std::nullopt;
-    if (auto error = replicas_limit_error(state_, replicas)) return error;
+    if (auto error = replicas_limit_error(state_, assignment.front().size())) return error;
     if (auto error = changed_configs_error(config_limits_, {}, configs)) return error;
-    return partitions_error(partitions, partitions);
+    return partitions_error(assignment.size(), assignment);
 }
 
-std::optional<Error> CreationLimits::growth_error(const metadata::Topic& topic, size_t added) {
-    return partitions_error(topic.partitions.size() + added, added);
+std::optional<Error> CreationLimits::growth_error(const metadata::Topic& topic,
+                                                  const Assignment& added) {
+    return partitions_error(topic.partitions.size() + added.size(), added);
 }
 
-std::optional<Error> CreationLimits::partitions_error(size_t total, size_t added) {
+void CreationLimits::count(const Assignment& assignment) {
+    added_ += assignment.size();
+    for (const auto broker : assignment | std::views::join) ++added_replicas_[broker];
+}
+
+std::optional<Error> CreationLimits::partitions_error(size_t total, const Assignment& added) {
     if (const size_t max = limit_of(state_, config::topic_max_partitions); total > max)
         return policy_violation("the topic would have ", total,
                                 " partitions, and may have at most ", max, " (",
                                 config::topic_max_partitions, ")");
-    return tenant_ ? tenant_error(added) : std::nullopt;
+    if (auto error = memory_error(added)) return error;
+    return tenant_ ? tenant_error(added.size()) : std::nullopt;
+}
+
+/// A broker with more replicas than its memory holds is killed, and again at each start.
+std::optional<Error> CreationLimits::memory_error(const Assignment& added) const {
+    std::map<base::BrokerId, size_t> replicas;
+    for (const auto broker : added | std::views::join) ++replicas[broker];
+    for (auto [broker, count] : replicas) {
+        const auto limit = memory_limits_.find(broker);
+        if (limit == memory_limits_.end() || limit->second <= 0) continue;
+        count += state_.image.replica_counts(broker).replicas;
+        if (added_replicas_.contains(broker)) count += added_replicas_.at(broker);
+        const int64_t max = limit->second / config::memory_bytes_per_replica;
+        if (std::cmp_greater(count, max))
+            return policy_violation("broker ", broker.value, " would have ", count,
+                                    " replicas, and its memory limit of ", limit->second >> 20,
+                                    " MiB holds at most ", max,
+                                    ". Raise that limit, add brokers, or delete topics");
+    }
+    return std::nullopt;
 }
 
 std::optional<Error> CreationLimits::tenant_error(size_t added) {

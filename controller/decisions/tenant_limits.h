@@ -34,26 +34,32 @@ std::optional<kafka::Error> contradictory_limits_error(const config::Configs&);
 /// The limits on the topics and partitions that one request creates.
 class CreationLimits {
   public:
-    /// Without a tenant, only the limits of single topics apply.
-    CreationLimits(const State&, std::optional<Tenant>);
+    using Assignment = std::vector<std::vector<base::BrokerId>>;  // by partition
+    using MemoryLimits = std::map<base::BrokerId, int64_t>;       // in bytes; 0 is no limit
 
-    std::optional<kafka::Error> creation_error(std::string_view topic, size_t partitions,
-                                               size_t replicas, const config::Configs&);
-    std::optional<kafka::Error> growth_error(const metadata::Topic&, size_t added);
+    /// Without a tenant, only the limits of single topics and of the brokers' memory apply.
+    CreationLimits(const State&, std::optional<Tenant>, MemoryLimits = {});
+
+    std::optional<kafka::Error> creation_error(std::string_view topic, const Assignment&,
+                                               const config::Configs&);
+    std::optional<kafka::Error> growth_error(const metadata::Topic&, const Assignment& added);
     /// Call this for partitions that have passed all checks.
-    void count(size_t partitions) { added_ += partitions; }
+    void count(const Assignment&);
 
   private:
-    std::optional<kafka::Error> partitions_error(size_t total, size_t added);
+    std::optional<kafka::Error> partitions_error(size_t total, const Assignment& added);
+    std::optional<kafka::Error> memory_error(const Assignment& added) const;
     std::optional<kafka::Error> tenant_error(size_t added);
     size_t count_existing() const;
 
     const State state_;
     const std::optional<Tenant> tenant_;
+    const MemoryLimits memory_limits_;
     const base::Result<std::vector<config::ConfigLimit>> config_limits_;
     const base::Result<std::map<std::string, int64_t>> overrides_;
     std::optional<size_t> existing_;  // the tenant's partitions before the request, once counted
     size_t added_ = 0;
+    std::map<base::BrokerId, size_t> added_replicas_;
 };
 
 }  // namespace controller

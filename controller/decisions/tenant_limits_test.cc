@@ -35,7 +35,7 @@ class TenantLimitsTest : public testing::Test {
     Codes create(std::vector<Topic> topics, const AdmitMutations& admit = nullptr) {
         kafka::CreateTopicsRequest request;
         request.topics = std::move(topics);
-        CreationLimits limits(cluster.state(), tenant);
+        CreationLimits limits(cluster.state(), tenant, memory_limits);
         const auto response = cluster.commit(create_topics(
             cluster.state(), request, cluster.next_ids(request.topics.size()), 0, admit, &limits));
         Codes out;
@@ -47,7 +47,7 @@ class TenantLimitsTest : public testing::Test {
     Code grow(const std::string& name, int32_t count) {
         kafka::CreatePartitionsRequest request;
         request.topics.push_back({.name = name, .count = count, .assignments = std::nullopt});
-        CreationLimits limits(cluster.state(), tenant);
+        CreationLimits limits(cluster.state(), tenant, memory_limits);
         return cluster
             .commit(create_partitions(cluster.state(), request, 0, false, nullptr, &limits))
             .results.at(0)
@@ -56,6 +56,7 @@ class TenantLimitsTest : public testing::Test {
 
     TestCluster cluster{4};
     std::optional<Tenant> tenant;
+    CreationLimits::MemoryLimits memory_limits;
     std::string message;
 };
 
@@ -77,6 +78,21 @@ TEST_F(TenantLimitsTest, BoundTheReplicasAlsoOfAnAssignment) {
     Topic assigned = topic("e", -1, -1);
     assigned.assignments.push_back({.partition_index = 0, .broker_ids = {0}});
     EXPECT_EQ(create(assigned), Code::policy_violation);
+}
+
+TEST_F(TenantLimitsTest, ABrokerGetsNoMoreReplicasThanItsMemoryHolds) {
+    memory_limits = {{k0, 0}, {k1, 1 << 20}};
+    EXPECT_EQ(create({topic("a", 100, 4), topic("b", 32, 4), topic("c", 30, 4)}),
+              (Codes{Code::none, Code::policy_violation, Code::none}));
+    EXPECT_EQ(grow("c", 32), Code::policy_violation);
+    EXPECT_EQ(grow("c", 31), Code::none);
+    EXPECT_EQ(create(topic("d", 1, 4)), Code::policy_violation);
+    EXPECT_EQ(message,
+              "broker 1 would have 132 replicas, and its memory limit of 1 MiB holds at most 131. "
+              "Raise that limit, add brokers, or delete topics");
+    Topic elsewhere = topic("e", -1, -1);
+    elsewhere.assignments.push_back({.partition_index = 0, .broker_ids = {0, 2}});
+    EXPECT_EQ(create(elsewhere), Code::none);
 }
 
 TEST_F(TenantLimitsTest, BoundThePartitionsOfATopic) {

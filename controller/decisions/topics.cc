@@ -240,15 +240,14 @@ Decision<kafka::CreateTopicsResponse> create_topics(const State& state,
         auto planned = plan(state, topic, created, partitions_left, placement, start + i);
         if (planned) partitions_left -= planned->replicas.size();
         if (planned && limits)
-            if (auto e = limits->creation_error(topic.name, planned->replicas.size(),
-                                                planned->replicas[0].size(), planned->configs))
+            if (auto e = limits->creation_error(topic.name, planned->replicas, planned->configs))
                 planned = *e;
         if (planned && admit && !admit(planned->replicas.size())) planned = quota_exceeded();
         if (!planned) {
             d.response.topics.push_back(failed(topic.name, planned.error()));
             continue;
         }
-        if (limits) limits->count(planned->replicas.size());
+        if (limits) limits->count(planned->replicas);
         created.emplace(metadata::collision_key(topic.name), topic.name);
         TopicResult result;
         result.name = topic.name;
@@ -388,14 +387,14 @@ Decision<kafka::CreatePartitionsResponse> create_partitions(
                          : growth(state, wanted, topic.get(), partitions_left, placement, start);
         if (grown) partitions_left -= grown->size();
         if (grown && limits)
-            if (auto e = limits->growth_error(*topic, grown->size())) grown = *e;
+            if (auto e = limits->growth_error(*topic, *grown)) grown = *e;
         if (grown && admit && !admit(grown->size())) grown = quota_exceeded();
         if (!grown) {
             row.error_code = grown.error().code;
             row.error_message = grown.error().message;
             continue;
         }
-        if (limits) limits->count(grown->size());
+        if (limits) limits->count(*grown);
         if (request.validate_only) continue;
         size_t index = topic->partitions.size();
         for (auto& replicas : *grown)

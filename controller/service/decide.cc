@@ -111,6 +111,11 @@ void add_sentence(Service::Core& core, base::BrokerId broker,
     out.response.is_fenced = sentence.fences;
 }
 
+CreationLimits creation_limits(Service::Core& core, const Requester& client) {
+    return {core.state(), tenant_of(core.state().image, client),
+            core.node_health().memory_limits()};
+}
+
 }  // namespace
 
 Decided<kafka::CreateTopicsResponse> decide(Service::Core& core,
@@ -118,7 +123,7 @@ Decided<kafka::CreateTopicsResponse> decide(Service::Core& core,
                                             const Requester& client, const AdmitMutations& admit) {
     std::vector<base::TopicId> ids(request.topics.size());
     for (auto& id : ids) id = core.draw_uuid();
-    CreationLimits limits(core.state(), tenant_of(core.state().image, client));
+    CreationLimits limits = creation_limits(core, client);
     return decided(create_topics(core.state(), request, ids, start_of(core), admit, &limits));
 }
 
@@ -142,7 +147,7 @@ Decided<kafka::CreatePartitionsResponse> decide(Service::Core& core,
                                                 const kafka::CreatePartitionsRequest& request,
                                                 const Requester& client,
                                                 const AdmitMutations& admit) {
-    CreationLimits limits(core.state(), tenant_of(core.state().image, client));
+    CreationLimits limits = creation_limits(core, client);
     return decided(create_partitions(core.state(), request, start_of(core), /*by_link=*/false,
                                      admit, &limits));
 }

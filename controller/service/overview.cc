@@ -93,6 +93,7 @@ Decided<kafka::ReportNodeResponse> decide(Service::Core& core,
     if (members.find_id(request.node_id) != raft::Member{request.node_id, request.disk}) return out;
     core.node_health().report(id, request.degradations, core.now());
     core.node_health().report_blocked(id, request.blocked_queues, core.now());
+    core.node_health().report_memory_limit(id, request.memory_limit_bytes);
     config::Configs options;
     for (const auto& option : request.options) options[option.name] = option.value;
     out.records = report_file(

@@ -32,6 +32,7 @@ struct ReportNodeRequest {
     std::vector<Option> options;
     std::vector<Degradation> degradations;
     std::vector<BlockedQueue> blocked_queues = {};
+    int64_t memory_limit_bytes = 0;  // 0 if it has none
 
     static void fields(auto& m, auto& f) {
         f("node_id", m.node_id);
@@ -41,6 +42,7 @@ struct ReportNodeRequest {
         f("options", m.options);
         f("degradations", m.degradations);
         f("blocked_queues", m.blocked_queues);
+        f.tag(0, "memory_limit_bytes", m.memory_limit_bytes, always);
     }
     bool operator==(const ReportNodeRequest&) const = default;
 };
