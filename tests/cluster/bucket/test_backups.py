@@ -140,7 +140,8 @@ def test_a_restore_overwrites_nothing(single, store, tmp_path):
     assert "not in bucket.key.file" in single.offline("restore", "node", "--set", wrong_key, code=ERROR).err
     plan = single.offline("restore", "node", "--dry-run")
     assert f"its directories: {single.home(0)}/data\n" in plan.out and "relative" not in plan.err
-    assert "log.dirs is a relative path" in single.offline("restore", "node", "--dry-run", "--set", "log.dirs=blank").err
+    plan = single.offline("restore", "node", "--dry-run", "--set", "log.dirs=blank")
+    assert "log.dirs is a relative path" in plan.err
     assert not (single.home(0) / "data").exists()
 
     single.restore()

@@ -254,7 +254,7 @@ def test_a_node_that_was_once_started_alone_is_not_healthy(unstarted: Site) -> N
     site.kill(1)
     site.lose(1)
     configuration = site.properties(1).read_text(encoding="utf-8")
-    site.add_properties(1, f"controller.quorum.voters=1@{site.controller_address(1)}\ncluster.id=\n")
+    site.add_properties(1, "controller.quorum.voters=\n")
     site.serve(1)
     site.kill(1)
     site.properties(1).write_text(configuration, encoding="utf-8")

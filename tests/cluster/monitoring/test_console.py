@@ -145,7 +145,7 @@ def test_a_topic_is_created_configured_and_found(console):
         change(browser, "Change retention.ms", value="3600000")
         browser.await_text("3600000")
         browser.find("[aria-label='Change retention.ms']").click()
-        browser.await_text("removes messages for good", "moldau topic alter Payments --set retention.ms=VALUE --dry-run")
+        browser.await_text("removes messages for good", "topic alter Payments --set retention.ms=VALUE --dry-run")
         browser.find("dialog fieldset button:not(.main)").click()
         wait_until(lambda: retention()[1] == "default", "the default is restored")
         browser.open(url(console, "topic/Payments/partitions"))

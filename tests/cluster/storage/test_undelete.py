@@ -66,7 +66,8 @@ def test_undelete_warns_if_retention_will_empty_the_topic(trio, topic, options, 
     trio("topic", "create", topic, *(f"--config={option}" for option in options))
     trio("topic", "delete", topic)
     for mode in (["--dry-run"], []):
-        assert (f"moldau topic alter {topic} --set retention.ms=-1" in trio("topic", "undelete", topic, *mode).err) == warns
+        result = trio("topic", "undelete", topic, *mode)
+        assert (f"moldau topic alter {topic} --set retention.ms=-1" in result.err) == warns
 
 
 def test_a_topic_comes_back_whole(trio):
