@@ -64,8 +64,9 @@ std::optional<kafka::Degradation> memory_shortage(uint64_t used_bytes, uint64_t 
     return kafka::Degradation{
         .cause = kafka::Degradation::low_memory,
         .directory = {},
-        .message = std::format("it uses over {} % of its memory limit of {} MiB", max_percent,
-                               limit_bytes >> 20)};
+        .message = std::format("it uses over {} % of its memory limit of {} MiB, so new groups and "
+                               "transactional ids wait",
+                               max_percent, limit_bytes >> 20)};
 }
 
 std::optional<kafka::Degradation> producer_memory_shortage(base::TimestampMs newest_forgotten,

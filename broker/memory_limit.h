@@ -21,8 +21,8 @@ std::vector<std::string> options_beyond_memory_limit(uint64_t limit_bytes,
 /// The size of the storage::ProducerBudget under this memory limit.
 uint64_t producer_bytes_for_memory_limit(uint64_t limit_bytes);
 
-/// Reports a node whose heap nears its limit, which is 0 if it has none. Replicas and groups are in
-/// no share, so nothing else bounds them.
+/// Reports a node whose heap nears its limit, which is 0 if it has none. Groups and transactional
+/// ids are in no share, so only this bounds them.
 std::optional<kafka::Degradation> memory_shortage(uint64_t used_bytes, uint64_t limit_bytes);
 
 /// Reports a node that has forgotten a producer which may still retry. `newest_forgotten` is that

@@ -132,6 +132,7 @@ class Node::Parts {
     std::shared_ptr<LoadReporter> load_reporter;
     std::unique_ptr<Health> health;
     ClientSymptoms client_symptoms;
+    std::string memory_message;  // what check_memory() has last found
     std::unique_ptr<Services> services;
     std::unique_ptr<rpc::ShareEnvironment> share_environment;
     std::unique_ptr<share::Leaders> share_leaders;
@@ -176,6 +177,7 @@ class Node::Parts {
     std::vector<uint16_t> ports() const;
     /// On the home shard, once this node is open.
     std::vector<kafka::Degradation> collect_degradations();
+    std::optional<kafka::Degradation> check_memory();
     io::Shard& home() { return member->home(); }
     /// Waits for `ready`, which is asked on the home shard; tells what for. kCancelled.
     base::Status wait_until(const char* what, const std::function<bool()>& ready);

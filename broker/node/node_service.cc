@@ -154,6 +154,18 @@ base::Status Node::Parts::keep_orphans(int64_t broker_epoch) {
     return io::run_on(home(), [&] { return recovery.finish_rejoin(); });
 }
 
+std::optional<kafka::Degradation> Node::Parts::check_memory() {
+    auto shortage = memory_shortage(io::anonymous_bytes(), settings.memory_limit_bytes);
+    io::set_short_of_memory(shortage.has_value());
+    if (!shortage)
+        shortage = producer_memory_shortage(
+            storage::ProducerBudget::of_process().newest_forgotten(), io::wall_clock());
+    const std::string message = shortage ? shortage->message : "";
+    if (std::exchange(memory_message, message) != message && shortage)
+        spdlog::warn("[node {}] low on memory: {}", settings.id.value, message);
+    return shortage;
+}
+
 std::vector<kafka::Degradation> Node::Parts::collect_degradations() {
     const auto& service = member->service();
     auto out = health ? health->degradations() : controller_degradations(settings, service);
@@ -164,11 +176,7 @@ std::vector<kafka::Degradation> Node::Parts::collect_degradations() {
         out.push_back({.cause = kafka::Degradation::no_descriptors,
                        .directory = {},
                        .message = base::message(status)});
-    if (auto shortage = memory_shortage(io::anonymous_bytes(), settings.memory_limit_bytes))
-        out.push_back(*std::move(shortage));
-    else if (auto forgets = producer_memory_shortage(
-                 storage::ProducerBudget::of_process().newest_forgotten(), io::wall_clock()))
-        out.push_back(*std::move(forgets));
+    if (auto shortage = check_memory()) out.push_back(*std::move(shortage));
     // A dedicated controller has no clients.
     if (auto full = connections ? connections->degradation(io::monotonic_clock()) : std::nullopt)
         out.push_back(*std::move(full));

@@ -327,6 +327,8 @@ void check_backups(Review& review) {
 
 /// Whether the option is the default of a topic's option, or decides how logs are kept.
 bool applies_to_topics(const std::string& option) {
+    // Each broker derives this one from its memory limit.
+    if (option == "log.cleaner.dedupe.buffer.size") return false;
     return (option.starts_with("log.") && !option.starts_with("log.dir")) ||
            option.starts_with("compression.") || option == "message.max.bytes";
 }

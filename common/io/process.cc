@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <atomic>
 #include <cstdlib>
 #include <ctime>
 #include <filesystem>
@@ -65,6 +66,14 @@ ProcessUse process_use() {
             .cpu_seconds = seconds_of(CLOCK_PROCESS_CPUTIME_ID),
             .started = started};
 }
+
+namespace {
+std::atomic<bool> short_of_memory = false;
+}  // namespace
+
+bool is_short_of_memory() { return short_of_memory.load(std::memory_order_relaxed); }
+
+void set_short_of_memory(bool is_short) { short_of_memory = is_short; }
 
 uint64_t anonymous_bytes() {
     const Resident resident = read_resident();

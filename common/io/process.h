@@ -15,6 +15,11 @@ ProcessUse process_use();
 /// The resident memory that no file backs. Much cheaper than process_use().
 uint64_t anonymous_bytes();
 
+/// Whether the process nears its memory limit, as the node has last measured. What only new clients
+/// make grow, and nothing else bounds, must then wait.
+bool is_short_of_memory();
+void set_short_of_memory(bool);
+
 /// What this process has read so far, of files above all; 0 where the system doesn't say.
 uint64_t bytes_read();
 

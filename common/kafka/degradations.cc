@@ -51,8 +51,8 @@ constexpr auto all_degradation_kinds = std::to_array<DegradationKind>({
      .remedy = "Find the client that leaks connections, and limit it by max.connections.per.ip. "
                "Otherwise raise max.connections, and the node's memory with it."},
     {.cause = Degradation::low_memory,
-     .remedy = "Raise the node's memory limit before the kernel kills it, as a start needs no "
-               "less. Then look for too many replicas, groups, or producers that write only once."},
+     .remedy = "Raise the node's memory limit. Then look for too many replicas, groups or "
+               "transactional ids, and for producers that write only once."},
     {.cause = Degradation::shared_address,
      .remedy = "Give each broker an address of its own in advertised.listeners. If they are "
                "behind one load balancer, set single.endpoint=HOST:PORT instead."},

@@ -31,6 +31,7 @@ Effects Groups::join(Now now, const kafka::JoinGroupRequest& request, const Call
     const bool converts = consumers != nullptr || (streams != nullptr && streams->is_empty());
     if (!request.member_id.empty() && (converts || !groups_.contains(id)))
         return refuse(ErrorCode::unknown_member_id);
+    if (lacks_memory_for(id, now)) return refuse(ErrorCode::coordinator_not_available);
     // The deletion of a group of another kind may yet fail, and leave its records in the log.
     for (const auto& [write, waiting] : waiting_)
         if (waiting.removed && waiting.group == id &&

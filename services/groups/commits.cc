@@ -178,6 +178,8 @@ template <class Request>
 Effects Groups::write_positions(Now now, const Request& request, RequestId to, ErrorCode error,
                                 Producer producer, base::TimestampMs expire_timestamp) {
     Turn turn(now, last_write_);
+    if (error == ErrorCode::none && lacks_memory_for(request.group_id, now))
+        error = ErrorCode::coordinator_not_available;
     auto response = refuse(request, error);
     std::vector<Offsets::Change> changes;
     std::vector<Record> records;

@@ -9,6 +9,19 @@ std::string repeated(std::string_view text, size_t times) {
     return out;
 }
 
+TEST_F(GroupTest, NeitherACommitNorAJoinCreatesAGroupWhileMemoryIsShort) {
+    is_short_of_memory = true;
+    EXPECT_EQ(commit_error(commit("", -1)), ErrorCode::coordinator_not_available);
+    EXPECT_EQ(join_error(join({})), ErrorCode::coordinator_not_available);
+    is_short_of_memory = false;
+    commit("", -1);
+    persist();
+    is_short_of_memory = true;
+    const auto again = commit("", -1);
+    persist();
+    EXPECT_EQ(commit_error(again), ErrorCode::none);
+}
+
 TEST_F(GroupTest, CommitsAreTakenFromTheCurrentGenerationOnly) {
     EXPECT_EQ(commit_error(commit("m", 1)), ErrorCode::group_id_not_found);
     EXPECT_EQ(commit_error(commit("m", 1, 8)), ErrorCode::illegal_generation);

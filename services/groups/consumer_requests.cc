@@ -38,7 +38,7 @@ void Groups::create_consumer_group(const kafka::ConsumerGroupHeartbeatRequest& r
     auto* classic = mutable_kind<classic::Group>(id);
     if (request.member_epoch != 0 || (classic == nullptr && groups_.contains(id)))
         return reject(ErrorCode::group_id_not_found, not_found_message(id, "consumer"));
-    if (const auto error = check_creation(id); error != ErrorCode::none)
+    if (const auto error = check_creation(id, turn.now); error != ErrorCode::none)
         return reject(error, "The coordinator can't create group " + id + " now.");
 
     consumer::Group group(id, *config_, *cluster_);

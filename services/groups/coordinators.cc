@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/uuid.h"
+#include "common/io/process.h"
 #include "common/io/trusted_clock.h"
 #include "services/coordination/replies.h"
 
@@ -16,7 +17,9 @@ namespace {
 
 class RealEnvironment final : public Environment {
   public:
-    Now now() override { return {io::monotonic_clock(), io::wall_clock()}; }
+    Now now() override {
+        return {io::monotonic_clock(), io::wall_clock(), io::is_short_of_memory()};
+    }
     Now trusted_now() override { return {io::monotonic_clock(), io::trusted_clock()}; }
     uint64_t random() override {
         // Shards call at once; a member id must not be guessable from another.

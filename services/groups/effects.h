@@ -38,6 +38,7 @@ using WriteId = uint64_t;
 struct Now {
     base::InstantMs instant = 0;
     base::TimestampMs wall = 0;
+    bool is_short_of_memory = false;  // a request that would create a group has to retry
 };
 
 /// The alarm of a group that has no deadline.

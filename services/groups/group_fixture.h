@@ -19,7 +19,8 @@ using State = classic::Group::State;
 /// Groups with a log that is durable when the test says so, and requests told by their number.
 class GroupTest : public testing::Test {
   protected:
-    Now now() const { return {time, 1'700'000'000'000 + time}; }
+    Now now() const { return {time, 1'700'000'000'000 + time, is_short_of_memory}; }
+    bool is_short_of_memory = false;
     void take(Effects effects) {
         for (auto& a : effects.answers) {
             EXPECT_FALSE(answers.contains(a.to)) << "answered twice";

@@ -77,7 +77,8 @@ std::string Groups::not_found_message(const std::string& id, std::string_view ty
     return "Group " + id + " is not a " + std::string(type) + " group.";
 }
 
-ErrorCode Groups::check_creation(const std::string& id) const {
+ErrorCode Groups::check_creation(const std::string& id, Now now) const {
+    if (lacks_memory_for(id, now)) return ErrorCode::coordinator_not_available;
     // A write in flight may fail, and the group that it belongs to must then be there.
     const auto* classic = find_classic(id);
     const bool busy = (classic != nullptr && classic->writing()) ||

@@ -225,8 +225,11 @@ class Groups {
     }
     /// Returns the group that had the id before, if any.
     std::optional<AnyGroup> replace(const std::string& id, AnyGroup);
-    /// Why no group with staged changes can take this id now (14, 81), or none.
-    kafka::ErrorCode check_creation(const std::string& id) const;
+    /// Why no group with staged changes can take this id now (14, 15, 81), or none.
+    kafka::ErrorCode check_creation(const std::string& id, Now) const;
+    bool lacks_memory_for(const std::string& id, Now now) const {
+        return now.is_short_of_memory && !groups_.contains(id);
+    }
     /// The message of error 69 for a request that needs a group of that type.
     std::string not_found_message(const std::string& id, std::string_view type) const;
     /// Creates an empty classic group if there is none of that id.

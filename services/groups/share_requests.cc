@@ -28,7 +28,7 @@ Effects Groups::serve_share(Now now, const std::string& id, RequestId to, bool m
     } else if (!may_create || groups_.contains(id)) {
         turn.answer(
             to, Result::rejected(ErrorCode::group_id_not_found, not_found_message(id, "share")));
-    } else if (const auto error = check_creation(id); error != ErrorCode::none) {
+    } else if (const auto error = check_creation(id, now); error != ErrorCode::none) {
         return reject(error, "The coordinator can't create group " + id + " now.");
     } else {
         share::Group created(id, *config_, *cluster_);

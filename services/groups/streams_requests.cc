@@ -40,7 +40,7 @@ void Groups::create_streams_group(const kafka::StreamsGroupHeartbeatRequest& req
     if (request.member_epoch != 0 ||
         (groups_.contains(id) && (classic == nullptr || !classic->is_empty())))
         return reject(ErrorCode::group_id_not_found, not_found_message(id, "streams"));
-    if (const auto error = check_creation(id); error != ErrorCode::none)
+    if (const auto error = check_creation(id, turn.now); error != ErrorCode::none)
         return reject(error, "The coordinator can't create group " + id + " now.");
 
     if (classic != nullptr) turn.change(tombstone(id));

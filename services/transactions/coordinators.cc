@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/io/process.h"
 #include "common/io/trusted_clock.h"
 #include "services/coordination/replies.h"
 
@@ -16,7 +17,9 @@ namespace {
 
 class RealClocks final : public Clocks {
   public:
-    Now now() override { return {io::monotonic_clock(), io::wall_clock()}; }
+    Now now() override {
+        return {io::monotonic_clock(), io::wall_clock(), io::is_short_of_memory()};
+    }
     Now trusted_now() override { return {io::monotonic_clock(), io::trusted_clock()}; }
 };
 

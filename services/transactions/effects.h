@@ -20,6 +20,7 @@ using WriteId = uint64_t;
 struct Now {
     base::InstantMs instant = 0;
     base::TimestampMs wall = 0;
+    bool is_short_of_memory = false;  // a request that would create a transactional id has to retry
 };
 
 // Requests. The shell has already authorized them, and checked that their topics exist.

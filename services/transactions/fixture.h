@@ -19,7 +19,8 @@ class TransactionsTest : public testing::Test {
   protected:
     TransactionsTest() { collect(ids->loaded(now(), epoch)); }
 
-    Now now() const { return {time, 1'700'000'000'000 + time + wall_step}; }
+    Now now() const { return {time, 1'700'000'000'000 + time + wall_step, is_short_of_memory}; }
+    bool is_short_of_memory = false;
     void collect(Effects effects) {
         for (const auto& a : effects.responses) {
             EXPECT_FALSE(responses.contains(a.to)) << "answered twice";

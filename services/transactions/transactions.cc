@@ -92,6 +92,8 @@ void Transactions::decide(const InitProducerId& request, RequestId to, Turn& tur
     const auto it = ids_.find(request.transactional_id);
     if (it != ids_.end() && it->second.pending)
         return turn.respond(to, ErrorCode::concurrent_transactions);
+    if (it == ids_.end() && turn.now.is_short_of_memory)
+        return turn.respond(to, ErrorCode::coordinator_not_available);
     if (it == ids_.end() && capacity_used() >= 1) {
         ++turn.effects.refused_ids;
         return turn.respond(to, ErrorCode::policy_violation);

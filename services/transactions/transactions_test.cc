@@ -163,6 +163,16 @@ TEST_F(TransactionsTest, RequestsWaitForProducerIds) {
     EXPECT_EQ(response(e).producer, (Producer{503, 0}));
 }
 
+TEST_F(TransactionsTest, OnlyNewIdsWaitWhileMemoryIsShort) {
+    initialize({}, "old");
+    persist();
+    is_short_of_memory = true;
+    EXPECT_EQ(error(initialize({}, "new")), ErrorCode::coordinator_not_available);
+    const auto again = initialize({}, "old");
+    persist();
+    EXPECT_EQ(error(again), ErrorCode::none);
+}
+
 TEST_F(TransactionsTest, IdsRecordsAndWaitingRequestsAreBounded) {
     config.ids_max = 2;
     config.record_max_bytes = 200;

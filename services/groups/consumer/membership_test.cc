@@ -170,6 +170,20 @@ TEST_F(ConsumerMembership, MembersSubscriptionsAndGroupsAreBounded) {
     EXPECT_EQ(call(request).error_code, ErrorCode::group_max_size_reached);
 }
 
+TEST_F(ConsumerMembership, OnlyNewGroupsWaitWhileMemoryIsShort) {
+    Client a{"a"}, b{"b"};
+    converge({&a});
+    is_short_of_memory = true;
+    converge({&a, &b});
+    EXPECT_THAT(b.owned, SizeIs(2));
+
+    auto heartbeat = full_request(Client{"c"});
+    heartbeat.group_id = "other";
+    EXPECT_EQ(call(heartbeat).error_code, ErrorCode::coordinator_not_available);
+    is_short_of_memory = false;
+    EXPECT_EQ(call(heartbeat).error_code, ErrorCode::none);
+}
+
 TEST_F(ConsumerMembership, ASilentMemberIsRemovedAfterItsSession) {
     Client a{"a"}, b{"b"};
     converge({&a, &b});
