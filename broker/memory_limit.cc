@@ -58,7 +58,8 @@ std::vector<std::string> options_beyond_memory_limit(uint64_t limit_bytes,
 uint64_t producer_bytes_for_memory_limit(uint64_t limit_bytes) { return limit_bytes / 6; }
 
 std::optional<kafka::Degradation> memory_shortage(uint64_t used_bytes, uint64_t limit_bytes) {
-    constexpr uint64_t max_percent = 80;
+    // Loading the groups at a start takes a fifth more memory than they had before.
+    constexpr uint64_t max_percent = 75;
     if (limit_bytes == 0 || used_bytes <= limit_bytes / 100 * max_percent) return std::nullopt;
     // The text is constant, because each change of it is reported and logged.
     return kafka::Degradation{

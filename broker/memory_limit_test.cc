@@ -29,10 +29,10 @@ TEST(MemoryLimit, NamesTheOptionsThatAreFarTooLarge) {
 }
 
 TEST(MemoryLimit, ANodeNearItsLimitIsDegraded) {
-    EXPECT_EQ(memory_shortage(400 << 20, 512 << 20), std::nullopt);
+    EXPECT_EQ(memory_shortage(380 << 20, 512 << 20), std::nullopt);
     EXPECT_EQ(memory_shortage(420 << 20, 0), std::nullopt);
     EXPECT_EQ(memory_shortage(420 << 20, 512 << 20).value_or(kafka::Degradation()).message,
-              "it uses over 80 % of its memory limit of 512 MiB, so new groups and transactional "
+              "it uses over 75 % of its memory limit of 512 MiB, so new groups and transactional "
               "ids wait");
 }
 
