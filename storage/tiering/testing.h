@@ -153,10 +153,10 @@ class TieredPartition {
         shards.settle();
     }
     TierView view() const { return {tier, nullptr}; }
-    /// Repeats a lookup often enough for a manifest, a page and two blocks.
+    /// Repeats a lookup often enough for a manifest, two pages and two blocks.
     template <class LookUp>
     auto loaded(LookUp look_up) {
-        for (int i = 0; i < 4; ++i) {
+        for (int i = 0; i < 5; ++i) {
             (void)look_up();
             shards.settle();
         }
