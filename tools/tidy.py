@@ -93,6 +93,8 @@ def units_for(files: set[pathlib.Path], units: list[Unit]) -> list[Unit]:
 
 def findings_in(unit: Unit, linted: set[pathlib.Path]) -> list[str]:
     with tempfile.NamedTemporaryFile("w", suffix=".cc", dir=BUILD) as file:
+        # Debian's abseil forgets this header. The build precompiles it, but here abseil may come first.
+        file.write("#include <cstdint>\n")
         file.writelines(f'#include "{source}"\n' for source in unit.sources)
         file.flush()
         done = subprocess.run(["clang-tidy-22", "--quiet", file.name, "--", *unit.flags],
