@@ -12,7 +12,6 @@ measurement into short ones, and the table also has the p99 of those in which no
 import argparse
 import collections
 import contextlib
-import functools
 import json
 import math
 import os
@@ -23,7 +22,6 @@ import types
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
-from bench.baselines import many_files
 from bench.common import arguments, machine_watch
 from bench.common.disks import cloud_disk, memory_disk
 from bench.common.report import markdown_table, spread
@@ -69,10 +67,6 @@ def bare_pipeline(case: Case, build: pathlib.Path, seconds: float) -> Figures:
     return dict(json.loads(subprocess.check_output(list(map(str, command)))))
 
 
-def bare_files(case: Case, build: pathlib.Path, seconds: float, *, sweeps: bool) -> Figures:
-    return many_files.measure(build / "bench", case.rate, case.partitions, seconds, sweeps)
-
-
 CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=true\n"),
          "bare": Case(20_000, 1, bare=bare_pipeline),
          "moves": Case(20_000, moves_replicas=True), "no-io-uring": Case(20_000, has_io_uring=False),
@@ -87,9 +81,7 @@ CASES = {"synced": Case(20_000), "cached": Case(20_000, settings="write.caching=
          "few-in-memory": Case(5000, own_disk=memory_disk), "many-in-memory": Case(5000, 1000, own_disk=memory_disk),
          # These have neither a disk nor a shortage of cores.
          "few-in-memory-slower": Case(1000, own_disk=memory_disk),
-         "many-in-memory-slower": Case(1000, 1000, own_disk=memory_disk),
-         "bare-journal": Case(5000, 1000, bare=functools.partial(bare_files, sweeps=False)),
-         "bare-sweep": Case(5000, 1000, bare=functools.partial(bare_files, sweeps=True))}
+         "many-in-memory-slower": Case(1000, 1000, own_disk=memory_disk)}
 
 
 def stage_buckets() -> Buckets:

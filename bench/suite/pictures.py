@@ -1,4 +1,4 @@
-"""Draws latency against offered load. The background is transparent, and the colors suit light and dark pages."""
+"""Draws latency against offered load. The background is transparent."""
 
 import pathlib
 from typing import Any
@@ -6,15 +6,11 @@ from typing import Any
 import matplotlib
 from matplotlib import figure, ticker
 
+from bench.common.picture_style import COLORS, GRAY, STYLE
 from bench.common.report import KAFKA, MOLDAU
 from bench.suite import rules
 from bench.suite.samples import CLIENTS, Result, curve
 
-COLORS = {MOLDAU: "#2f81f7", KAFKA: "#e0730f"}
-GRAY = "#7d8590"
-STYLE = {"svg.fonttype": "none", "svg.hashsalt": "moldau", "font.size": 10, "axes.spines.top": False,
-         "axes.spines.right": False,
-         **dict.fromkeys(("text.color", "axes.labelcolor", "axes.edgecolor", "xtick.color", "ytick.color"), GRAY)}
 MIN_MS, MAX_MS, BEHIND_MS = 2, 3000, {MOLDAU: 2300, KAFKA: 1600}
 
 

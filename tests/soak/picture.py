@@ -8,8 +8,8 @@ from typing import Any
 import matplotlib
 from matplotlib import figure
 
+from bench.common.picture_style import COLORS, GRAY, STYLE
 from bench.common.report import KAFKA, MOLDAU
-from bench.suite.pictures import COLORS, GRAY, STYLE
 from tests.soak import verdict
 
 LINE, MEDIAN = COLORS[MOLDAU], COLORS[KAFKA]

@@ -50,7 +50,7 @@ def upgrade(name: str, arguments: str) -> Stage:
 
 STAGES = (
     Stage("soak", "Soak", "./dev soak --minutes 90", 160, r"(?<=^soak: ).*",
-          (*SUPPORT, "tests/soak/*", "bench/__init__.py", "bench/common/*", "bench/suite/*"), Network.OWN,
+          (*SUPPORT, "tests/soak/*", "bench/__init__.py", "bench/common/*"), Network.OWN,
           "build/soak/soak.svg", packages=("build", "test", "soak")),
     Stage("docs", INSTALLATION, "./dev docs", 90, COUNTS, (*CLIENTS, *PAGES, "README.md", "docs/*.md", "examples/*"),
           packages=("build", "test", "docs")),
