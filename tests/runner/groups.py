@@ -21,7 +21,6 @@ FILES = {
     "deploy": "tests/deploy/test_*.py",
     "released": "tests/released/test_*.py",
 }
-LAB_FILES = ("tests/cluster/lab/", "tests/programs/test_failover_examples.py")
 # These start first, so that no worker is left alone with one at the end.
 LONGEST = ("clients", "test_lab", "test_lab_program", "test_failover_examples", "test_console", "test_programs",
            "test_chaos", "test_containers", "test_samples", "test_three_brokers",
@@ -43,7 +42,8 @@ def _jobs(group: str, build: pathlib.Path) -> Iterator[Job]:
     if group in FILES:
         for path in sorted(ROOT.glob(FILES[group])):
             name = str(path.relative_to(ROOT))
-            yield Job(group, name, Kind.PYTEST, [*PYTEST, name], runs_lab=name.startswith(LAB_FILES))
+            runs_lab = path.parent.name == "lab" or path.stem == "test_failover_examples"
+            yield Job(group, name, Kind.PYTEST, [*PYTEST, name], runs_lab=runs_lab)
     elif group == "clients":
         for broker in ("moldau", "secured"):
             yield Job(group, f"clients-{broker}", Kind.CLIENTS, [PYTHON, "-m", "tests.clients.run", "--broker", broker])
