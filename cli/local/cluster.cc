@@ -21,6 +21,7 @@
 #include "cli/node/configuration.h"
 #include "cli/terminal/output.h"
 #include "common/base/file.h"
+#include "controller/raft/configuration.h"
 
 namespace cli::local {
 namespace {
@@ -153,6 +154,7 @@ std::vector<Member> members(const std::vector<BrokerFolder>& folders) {
 
 base::Result<Member> next_member(const std::vector<Member>& all) {
     const Member& last = all.back();
+    constexpr size_t max_nodes = raft::Configuration::kMostMembers;
     if (all.size() >= max_nodes)
         return base::precondition("a cluster has at most " + std::to_string(max_nodes) + " nodes");
     if (last.settings.controller_port == 0)

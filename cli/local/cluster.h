@@ -7,7 +7,6 @@
 #include "cli/local/folder.h"
 #include "cli/terminal/common.h"
 #include "common/base/function.h"
-#include "controller/raft/configuration.h"
 
 namespace cli::local {
 
@@ -20,8 +19,6 @@ struct Member {
     std::vector<std::string> environment{};  // NAME=VALUE, for this start alone
     std::vector<std::string> shims{};        // to preload, as find_shim() names them
 };
-
-inline constexpr size_t max_nodes = raft::Configuration::kMostMembers;
 
 /// All that were ever started, by id, as they were started last.
 std::vector<Member> members(const std::vector<BrokerFolder>& folders);

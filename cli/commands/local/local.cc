@@ -274,7 +274,7 @@ void add_start(CLI::App& local, Chosen& chosen) {
         ->add_option("--brokers", start->brokers,
                      "Number of brokers, one process each (default: as last time, or " +
                          std::to_string(default_brokers) + ")")
-        ->check(CLI::Range(size_t{1}, local::max_nodes));
+        ->check(at_least(1));
     start->directory.add_option(*command);
     command
         ->add_option("--port", start->port,
