@@ -60,7 +60,7 @@ def wait_until_erased(cluster, topic, topic_id):
 
 
 @pytest.mark.parametrize("topic, options, warns", [
-    ("brief", ["retention.ms=1"], True), ("lasting", ["retention.ms=1d"], False),
+    ("stale", ["retention.ms=1"], True), ("lasting", ["retention.ms=1d"], False),
     ("table", ["retention.ms=1", "cleanup.policy=compact"], False)])
 def test_undelete_warns_if_retention_will_empty_the_topic(trio, topic, options, warns):
     trio("topic", "create", topic, *(f"--config={option}" for option in options))
