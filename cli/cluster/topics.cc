@@ -166,11 +166,12 @@ base::Result<TopicLimits> topic_limits(KafkaClient& client, const std::string& n
     if (!may(rights::Operation::describe_configs)) return out;
     const auto configs = describe_configs(
         *connection, ConfigOf::topic, {name},
-        std::vector<std::string>{"max.message.bytes", "cleanup.policy"}, client.deadline());
+        std::vector<std::string>{"max.message.bytes", "min.insync.replicas", "cleanup.policy"},
+        client.deadline());
     for (const Config& config : configs.value_or(std::vector<Config>{})) {
         if (config.name == "cleanup.policy") out.only_compacted = config.value == "compact";
-        else if (int64_t bytes = 0; absl::SimpleAtoi(config.value, &bytes))
-            out.max_message_bytes = bytes;
+        else if (int64_t number = 0; absl::SimpleAtoi(config.value, &number))
+            (config.name == "max.message.bytes" ? out.max_message_bytes : out.min_isr) = number;
     }
     return out;
 }

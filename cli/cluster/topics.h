@@ -45,6 +45,7 @@ base::Result<PartitionErrors> delete_records(KafkaClient& client, const TopicOff
 struct TopicLimits {
     int32_t partitions = 0;                      // 0: the topic doesn't exist yet
     std::optional<int64_t> max_message_bytes{};  // also empty if the user may not read it
+    std::optional<int64_t> min_isr{};            // min.insync.replicas, if readable
     bool only_compacted = false;                 // from cleanup.policy, if readable
     bool may_write = true, may_delete = true;    // according to the user's ACLs
 };

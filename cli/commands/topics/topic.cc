@@ -69,7 +69,7 @@ struct Create {
         RETURN_IF_ERROR(status);
         for (const auto& [key, value] : pairs)
             note_if_without_effect(config::topic_options().find(key));
-        // The user may lack the right to describe configs.
+        // The topics exist, whether or not this check succeeds.
         warn_without_spare_replica(client, outcomes.changed).IgnoreError();
         return base::ok();
     }
@@ -80,8 +80,8 @@ struct Create {
         if (created.empty()) return base::ok();
         ASSIGN_OR_RETURN(const auto topic, client.topic(created.front()));
         if (!has_no_spare_replica(topic, INT64_MAX)) return base::ok();  // it has one replica
-        ASSIGN_OR_RETURN(auto min_isr, min_isr_of(client, {created.front()}));
-        if (has_no_spare_replica(topic, min_isr[created.front()]))
+        ASSIGN_OR_RETURN(const TopicLimits limits, topic_limits(client, created.front()));
+        if (limits.min_isr && has_no_spare_replica(topic, *limits.min_isr))
             print_warning(no_spare_replica_text(created));
         return base::ok();
     }
