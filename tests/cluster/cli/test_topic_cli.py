@@ -163,3 +163,10 @@ def test_nobody_there():
     assert moldau("topic", "list", "-o", "xml").code == USAGE
     assert moldau("topic", "list", "--timeout", "-1").code == USAGE
     assert moldau("topic").code == USAGE
+
+
+def test_create_warns_if_no_replica_can_be_spared(three):
+    three.start()
+    assert not three("topic", "create", "spare", "-r", 3, "-c", "min.insync.replicas=2").err
+    assert "requires all replicas of 'tight'" in three("topic", "create", "tight", "-r", 2, "-c",
+                                                       "min.insync.replicas=2").err
