@@ -131,7 +131,7 @@ base::Result<PartitionErrors> delete_records(KafkaClient& client, const TopicOff
     const auto request_to = [&](int32_t leader, const std::vector<TopicPartition>& led) {
         return delete_records_at(client, leader, before, led, pending, errors);
     };
-    const base::Status status = client.retry([&]() -> base::Status {
+    base::Status status = client.retry([&]() -> base::Status {
         ASSIGN_OR_RETURN(const auto failed, for_each_leader(client, pending, request_to));
         for (const auto& [partition, error] : failed) errors[partition] = error;
         return pending.empty() ? base::ok() : absl::AbortedError(errors_text(errors));
