@@ -173,8 +173,11 @@ base::Status Recovery::sync_found() {
         RETURN_IF_ERROR(s.file()->sync());
         // The next start would trust the index of a damaged segment, and serve what it holds.
         if (i + 1 == out_.segments.size() || s.damaged()) continue;
-        ASSIGN_OR_RETURN(const auto index, s.save_index());
-        RETURN_IF_ERROR(index->sync());
+        auto index = s.save_index();
+        // A power loss has torn the file. The segment has dropped it, and is now indexed again.
+        if (absl::IsDataLoss(index.status())) index = s.save_index();
+        RETURN_IF_ERROR(index.status());
+        RETURN_IF_ERROR((*index)->sync());
         s.release();
         names_changed_ = true;
     }

@@ -31,6 +31,11 @@ TEST_F(CleaningSimTest, ReadersFindTheLastValueOfEachKeyWithAJournal) {
     });
 }
 
+TEST_F(CleaningSimTest, ALogOpensAfterAPowerLossHasTornTheIndexOfAClosedSegment) {
+    for (const uint64_t seed : {1228, 1886})
+        EXPECT_EQ(CleaningSim(seed, Fault::none, true).run(), std::nullopt) << seed;
+}
+
 TEST_F(CleaningSimTest, RowsFollowTheBytesInASetOfReplicas) {
     base::sim::expect_each(base::sim::seeds_or(seeds_by_default / 3),
                            [](uint64_t seed) { return ReplicaSetSim(seed, Fault::none).run(); });
