@@ -33,7 +33,7 @@ TEST_F(CleaningSimTest, ReadersFindTheLastValueOfEachKeyWithAJournal) {
 
 TEST_F(CleaningSimTest, ALogOpensAfterAPowerLossHasTornTheIndexOfAClosedSegment) {
     for (const uint64_t seed : {1228, 1886})
-        EXPECT_EQ(CleaningSim(seed, Fault::none, true).run(), std::nullopt) << seed;
+        EXPECT_EQ(CleaningSim(seed, Fault::none, true).run(), "") << seed;
 }
 
 TEST_F(CleaningSimTest, RowsFollowTheBytesInASetOfReplicas) {
