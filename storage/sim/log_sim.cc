@@ -358,8 +358,10 @@ void LogSim::full_disk() {
     // A segment reports an earlier failed sync again.
     const bool has_failed_sync = journal_failed_ || (sync_outcome_ && !sync_outcome_->ok());
     if (log_->health().ok()) return;
-    if (has_failed_sync) return repeated_sync_error.apply();
-    fail("a full disk fenced the log: " + base::message(log_->health()));
+    if (!has_failed_sync)
+        return fail("a full disk fenced the log: " + base::message(log_->health()));
+    sync_failed_ = true;  // the log knows it now, so its next start drops what was not synced
+    repeated_sync_error.apply();
 }
 
 /// What needs a descriptor is refused, and all goes on afterwards as if it had not been asked for.
