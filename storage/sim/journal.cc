@@ -7,6 +7,7 @@ namespace storage {
 namespace {
 
 base::sim::Exemption torn_frame("losses that a journal reports after a failed write", 5);
+base::sim::Exemption zeros_of_failed_sync("logs that are incomplete after a failed sync", 5);
 
 }  // namespace
 
@@ -15,9 +16,15 @@ base::Status accept_torn_frame(const std::string& /*why*/) {
     return base::ok();
 }
 
+void accept_zeros_of_failed_sync(Log& log) {
+    zeros_of_failed_sync.apply();
+    log.mark_complete();
+}
+
 void LogSim::write_back() {
     trace_.emplace_back("write back");
-    if (!(wipes_journal_ ? journal_->wipe() : journal_->write_back()).ok()) journal_failed_ = true;
+    if ((wipes_journal_ ? journal_->wipe() : journal_->write_back()).ok()) return;
+    journal_failed_ = may_have_zeros_ = true;
 }
 
 bool LogSim::open_journal() {

@@ -11,7 +11,6 @@
 #include <string>
 #include <vector>
 
-#include "common/base/sim/exemption.h"
 #include "common/base/sim/seed_tests.h"
 #include "common/io/deferred_writer.h"
 #include "common/io/disk_view.h"
@@ -25,8 +24,6 @@ namespace storage {
 namespace {
 
 constexpr int shared_steps = 120;
-
-base::sim::Exemption zeros_of_failed_sync("logs that are incomplete after a failed sync", 5);
 
 /// A journal file that drops forget entries, and so misses truncations.
 class ForgetDroppingFile final : public io::FileView {
@@ -301,13 +298,10 @@ class SharedJournalSim {
 
     void check(size_t i, bool all) {
         SimLog& entry = logs_[i];
-        // A failed sync leaves zeros, and an append to the same sector makes them look like
-        // corruption. Such a log must still have every acknowledged record.
         if (entry.log->incomplete()) {
             if (!syncs_fail_) return fail("log " + std::to_string(i) + " is incomplete");
-            zeros_of_failed_sync.apply();
+            accept_zeros_of_failed_sync(*entry.log);
         }
-        entry.log->mark_complete();
         const auto end = static_cast<size_t>(entry.log->end());
         const size_t lowest = all ? entry.batches.size() : entry.acked;
         if (end < lowest || end > entry.batches.size())

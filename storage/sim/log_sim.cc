@@ -468,6 +468,8 @@ void LogSim::accept(base::Offset lowest) {
     trace_.push_back("opened " + std::to_string(start) + ".." + std::to_string(end));
     if (synced_start_ && *synced_start_ <= start && start < model_.start) model_.start = start;
     if (start != model_.start) return fail("starts at " + std::to_string(start));
+    if (std::exchange(may_have_zeros_, false) && log_->incomplete())
+        accept_zeros_of_failed_sync(*log_);
     if (log_->incomplete()) return fail("incomplete without any damage");
     if (log_->synced() != end) return fail("not synced after recovery");
     if (end < lowest || (end < start)) {

@@ -86,6 +86,10 @@ base::Bytes content(const LogRead&);
 /// Journal::Place::on_loss after a failed write, which can stop within a sector, as no crash does.
 base::Status accept_torn_frame(const std::string& why);
 
+/// A failed sync leaves zeros, and an append to the same sector makes them look like corruption.
+/// This counts such a log and marks it complete. It must still have every acknowledged record.
+void accept_zeros_of_failed_sync(Log&);
+
 /// One log on a disk and a store in memory, under a random schedule of everything that may happen
 /// to it. The seed decides all of it.
 class LogSim {
@@ -162,6 +166,8 @@ class LogSim {
     bool journal_failed_ = false;       // in a write-back: the next sync tells the log
     /// A write to the journal was made to fail since it was last opened.
     bool writes_fail_ = false;
+    /// A write-back has failed since the log was last opened.
+    bool may_have_zeros_ = false;
     std::unique_ptr<Log> log_;
     LogConfig config_;
     LogModel model_;

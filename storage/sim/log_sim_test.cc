@@ -42,6 +42,10 @@ TEST_F(LogSimTest, AFailedWriteBackThatAFullDiskRevealsCostsOnlyUnsyncedRecords)
     EXPECT_EQ(LogSim(777110214839523, Mutant::none, true).run(), "");
 }
 
+TEST_F(LogSimTest, AppendsAfterAFailedWriteBackCostNoAcknowledgedRecord) {
+    EXPECT_EQ(LogSim(507901, Mutant::none, true).run(), "");
+}
+
 /// How many seeds it takes until the harness's own fault is found; 0: never.
 uint64_t seeds_to_catch(Mutant mutant, bool journaled = false) {
     constexpr uint64_t most = 400;
