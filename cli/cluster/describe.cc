@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iterator>
 
 #include "common/kafka/messages/describe_configs.h"
 
@@ -29,6 +30,23 @@ std::string source_text(int8_t source) {
     }
 }
 
+base::Result<std::vector<Config>> configs_in(
+    const kafka::DescribeConfigsResponse::DescribeConfigsResult& result, ConfigOf what) {
+    if (result.error_code != kafka::ErrorCode::none)
+        return failure(result.error_code, result.error_message,
+                       "can't read the configuration of " + owner_text(what, result.resource_name));
+    std::vector<Config> out;
+    for (const auto& c : result.configs) {
+        out.push_back({result.resource_name, c.name,
+                       c.is_sensitive ? kHiddenValue : c.value.value_or(""),
+                       source_text(c.config_source), c.config_source == default_source});
+        for (const auto& s : c.synonyms)
+            out.back().synonyms.push_back(
+                {s.name, s.value, static_cast<config::ConfigSource>(s.source)});
+    }
+    return out;
+}
+
 }  // namespace
 
 base::Result<kafka::DescribeClusterResponse> describe_cluster(KafkaClient& client) {
@@ -48,7 +66,7 @@ std::string owner_text(ConfigOf what, const std::string& owner) {
     return owner.empty() ? "the cluster" : "broker " + owner;
 }
 
-base::Result<std::vector<Config>> describe_configs(
+base::Result<std::vector<OwnerConfigs>> describe_configs_by_owner(
     Connection& connection, ConfigOf what, const std::vector<std::string>& owners,
     const std::optional<std::vector<std::string>>& names, Deadline deadline, bool with_synonyms) {
     kafka::DescribeConfigsRequest request;
@@ -61,20 +79,22 @@ base::Result<std::vector<Config>> describe_configs(
     }
     ASSIGN_OR_RETURN(const auto answer,
                      connection.call<kafka::DescribeConfigsResponse>(request, deadline));
+    std::vector<OwnerConfigs> out;
+    out.reserve(answer.results.size());
+    for (const auto& result : answer.results)
+        out.push_back({result.resource_name, configs_in(result, what)});
+    return out;
+}
+
+base::Result<std::vector<Config>> describe_configs(
+    Connection& connection, ConfigOf what, const std::vector<std::string>& owners,
+    const std::optional<std::vector<std::string>>& names, Deadline deadline, bool with_synonyms) {
+    ASSIGN_OR_RETURN(auto all, describe_configs_by_owner(connection, what, owners, names, deadline,
+                                                         with_synonyms));
     std::vector<Config> out;
-    for (const auto& result : answer.results) {
-        if (result.error_code != kafka::ErrorCode::none)
-            return failure(
-                result.error_code, result.error_message,
-                "can't read the configuration of " + owner_text(what, result.resource_name));
-        for (const auto& c : result.configs) {
-            out.push_back({result.resource_name, c.name,
-                           c.is_sensitive ? kHiddenValue : c.value.value_or(""),
-                           source_text(c.config_source), c.config_source == default_source});
-            for (const auto& s : c.synonyms)
-                out.back().synonyms.push_back(
-                    {s.name, s.value, static_cast<config::ConfigSource>(s.source)});
-        }
+    for (OwnerConfigs& one : all) {
+        RETURN_IF_ERROR(one.configs.status());
+        std::ranges::move(*one.configs, std::back_inserter(out));
     }
     return out;
 }

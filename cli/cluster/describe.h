@@ -38,6 +38,16 @@ base::Result<std::vector<Config>> describe_configs(
     const std::optional<std::vector<std::string>>& names, Deadline deadline,
     bool with_synonyms = false);
 
+struct OwnerConfigs {
+    std::string owner;
+    base::Result<std::vector<Config>> configs;
+};
+/// Does the same, but an owner that can't be read does not fail the others.
+base::Result<std::vector<OwnerConfigs>> describe_configs_by_owner(
+    Connection& connection, ConfigOf what, const std::vector<std::string>& owners,
+    const std::optional<std::vector<std::string>>& names, Deadline deadline,
+    bool with_synonyms = false);
+
 /// min.insync.replicas by topic, which may be more than a topic has replicas.
 using MinIsr = std::map<std::string, int64_t>;
 base::Result<MinIsr> min_isr_of(KafkaClient&, const std::vector<std::string>& topics);

@@ -22,24 +22,6 @@ Json changed_options_json(const Inspection::Options& options) {
     return out;
 }
 
-Json topics_json(const std::vector<Inspection::Topic>& topics) {
-    auto out = Json::array();
-    for (const auto& [metadata, min_isr, options] : topics) {
-        auto partitions = Json::array();
-        for (const auto& p : metadata.partitions)
-            partitions.push_back({{"partition", p.partition_index},
-                                  {"leader", p.leader_id},
-                                  {"replicas", p.replica_nodes},
-                                  {"isr", p.isr_nodes},
-                                  {"offline", p.offline_replicas}});
-        out.push_back({{"topic", metadata.name.value_or("")},
-                       {"min_isr", min_isr},
-                       {"options", changed_options_json(options)},
-                       {"partitions", std::move(partitions)}});
-    }
-    return out;
-}
-
 Json balancer_json(const BalanceStatus& status) {
     return {{"state", status.state},
             {"detail", status.detail},
@@ -72,7 +54,8 @@ class BundleCollector {
                                        [](const auto& all) { return json_of(all); })},
                      {"balancer", part("the balancer", cluster.balance, balancer_json)},
                      {"topics_may_be_stale", !cluster.health.controller},
-                     {"topics", part("the topics", cluster.topics, topics_json)},
+                     {"topics", part("the topics", cluster.topics,
+                                     [this](const auto& all) { return topics_json(all); })},
                      {"brokers", part("the brokers", cluster.brokers,
                                       [this](const auto& all) { return brokers_json(all); })}};
         content["missing"] = missing_;
@@ -110,6 +93,26 @@ class BundleCollector {
             {"readyz", lines(probe)},
             {"timeline", part(subject + "timeline", get(url, "/console/api/timeline"), parse)},
             {"metrics", part(subject + "metrics", get(url, "/metrics"), lines)}};
+    }
+
+    Json topics_json(const std::vector<Inspection::Topic>& topics) {
+        auto out = Json::array();
+        for (const auto& [metadata, min_isr, options] : topics) {
+            const std::string name = metadata.name.value_or("");
+            auto partitions = Json::array();
+            for (const auto& p : metadata.partitions)
+                partitions.push_back({{"partition", p.partition_index},
+                                      {"leader", p.leader_id},
+                                      {"replicas", p.replica_nodes},
+                                      {"isr", p.isr_nodes},
+                                      {"offline", p.offline_replicas}});
+            out.push_back(
+                {{"topic", name},
+                 {"min_isr", min_isr > 0 ? Json(min_isr) : Json()},
+                 {"options", part("topic " + name + ", options", options, changed_options_json)},
+                 {"partitions", std::move(partitions)}});
+        }
+        return out;
     }
 
     Json brokers_json(const std::vector<Inspection::Broker>& brokers) {

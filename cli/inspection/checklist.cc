@@ -48,10 +48,12 @@ class Review {
         if (!has(cluster.topics, "the topics can't be read")) return;
         if (!cluster.health.controller)
             add(Outcome::unknown, "no controller is active, so the topics may have changed");
-        std::vector<std::string> names;
-        for (const CheckedTopic& topic : *cluster.topics)
-            if (matches(topic)) names.push_back(topic.metadata.name.value_or(""));
-        if (!names.empty()) add(outcome, text + ": " + abridged(names, kMaxTopicsInRemark), remedy);
+        name_topics(Outcome::unknown, "topics whose options can't be read",
+                    "Use credentials that may describe their configs.",
+                    [](const CheckedTopic& topic) { return !topic.options.ok(); });
+        name_topics(outcome, text, remedy, [&](const CheckedTopic& topic) {
+            return topic.options.ok() && matches(topic);
+        });
     }
 
     /// Returns the brokers whose options could be read.
@@ -85,6 +87,15 @@ class Review {
     const Inspection& cluster;
 
   private:
+    template <class Predicate>
+    void name_topics(Outcome outcome, const std::string& text, const char* remedy,
+                     Predicate matches) {
+        std::vector<std::string> names;
+        for (const CheckedTopic& topic : *cluster.topics)
+            if (matches(topic)) names.push_back(topic.metadata.name.value_or(""));
+        if (!names.empty()) add(outcome, text + ": " + abridged(names, kMaxTopicsInRemark), remedy);
+    }
+
     Remarks remarks_;
 };
 
@@ -96,7 +107,7 @@ size_t fewest_replicas(const CheckedTopic& topic) {
 
 /// Matches the topics whose option has this value.
 auto topic_has(const char* name, const char* value) {
-    return [=](const CheckedTopic& topic) { return value_of(topic.options, name) == value; };
+    return [=](const CheckedTopic& topic) { return value_of(*topic.options, name) == value; };
 }
 
 void check_health(Review& review) {
@@ -216,15 +227,15 @@ void check_durability(Review& review) {
 /// Whether the retention of the topic is up to its users, and applies to it.
 bool has_retention(const CheckedTopic& topic) {
     return !topic.metadata.is_internal &&
-           value_of(topic.options, "cleanup.policy").find("delete") != std::string::npos;
+           value_of(*topic.options, "cleanup.policy").find("delete") != std::string::npos;
 }
 
 void check_retention(Review& review) {
     review.topics(Outcome::warn, "topics whose records expire after the default of 7 days",
                   "If you intend that, set retention.ms on them, or log.retention.hours for all.",
                   [](const CheckedTopic& topic) {
-                      const auto found = topic.options.find("retention.ms");
-                      return has_retention(topic) && found != topic.options.end() &&
+                      const auto found = topic.options->find("retention.ms");
+                      return has_retention(topic) && found != topic.options->end() &&
                              found->second.is_default;
                   });
     review.topics(Outcome::warn, "topics that grow until the disk is full",

@@ -29,9 +29,9 @@ class ChecklistTest : public testing::Test {
         topic().metadata.name = "orders";
         topic().metadata.partitions.emplace_back().replica_nodes = {0, 1, 2};
         topic().min_isr = 2;
-        set_option(topic().options, "cleanup.policy", "delete");
-        set_option(topic().options, "retention.ms", "1000");
-        set_option(topic().options, "retention.bytes", "-1");
+        set_option(*topic().options, "cleanup.policy", "delete");
+        set_option(*topic().options, "retention.ms", "1000");
+        set_option(*topic().options, "retention.bytes", "-1");
     }
 
     void add_node(int32_t id) {
@@ -108,12 +108,12 @@ TEST_F(ChecklistTest, MinIsrMustLeaveTwoCopiesAndSpareAReplica) {
 }
 
 TEST_F(ChecklistTest, UnlimitedRetentionNeedsCompactionOrTiering) {
-    set_option(topic().options, "retention.ms", "-1");
+    set_option(*topic().options, "retention.ms", "-1");
     EXPECT_THAT(remarks(), ElementsAre(StartsWith("warn retention: topics that grow")));
-    set_option(topic().options, "remote.storage.enable", "true");
+    set_option(*topic().options, "remote.storage.enable", "true");
     EXPECT_THAT(remarks(), IsEmpty());
-    set_option(topic().options, "remote.storage.enable", "false");
-    set_option(topic().options, "cleanup.policy", "compact");
+    set_option(*topic().options, "remote.storage.enable", "false");
+    set_option(*topic().options, "cleanup.policy", "compact");
     EXPECT_THAT(remarks(), IsEmpty());
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "absl/strings/numbers.h"
 #include "cli/cluster/log_dirs.h"
 #include "cli/cluster/look.h"
 #include "cli/cluster/quotas.h"
@@ -55,18 +56,32 @@ base::Result<std::vector<Inspection::Broker>> inspect_brokers(const Common& comm
     return out;
 }
 
+void take_options(Inspection::Topic& topic, const base::Result<std::vector<Config>>& configs) {
+    if (!configs.ok()) {
+        topic.options = configs.status();
+        return;
+    }
+    Inspection::Options options;
+    for (const Config& one : *configs) {
+        if (one.source == "topic" || std::ranges::count(kCheckedTopicOptions, one.name) > 0)
+            options[one.name] = one;
+        if (int64_t value = 0; topic.min_isr == 0 && one.name == "min.insync.replicas" &&
+                               absl::SimpleAtoi(one.value, &value))
+            topic.min_isr = value;
+    }
+    topic.options = std::move(options);
+}
+
 base::Status read_topic_options(KafkaClient& client, std::span<Inspection::Topic> topics) {
     std::map<std::string, Inspection::Topic*> by_name;
     std::vector<std::string> names;
     for (Inspection::Topic& topic : topics)
         by_name[names.emplace_back(topic.metadata.name.value_or(""))] = &topic;
     ASSIGN_OR_RETURN(Connection* const connection, client.any());
-    ASSIGN_OR_RETURN(const auto configs, describe_configs(*connection, ConfigOf::topic, names,
-                                                          std::nullopt, client.deadline()));
-    for (const Config& one : configs)
-        if (by_name.contains(one.owner) &&
-            (one.source == "topic" || std::ranges::count(kCheckedTopicOptions, one.name) > 0))
-            by_name[one.owner]->options[one.name] = one;
+    ASSIGN_OR_RETURN(const auto all, describe_configs_by_owner(*connection, ConfigOf::topic, names,
+                                                               std::nullopt, client.deadline()));
+    for (const auto& [owner, configs] : all)
+        if (by_name.contains(owner)) take_options(*by_name[owner], configs);
     return base::ok();
 }
 
@@ -79,10 +94,6 @@ base::Result<std::vector<Inspection::Topic>> inspect_topics(KafkaClient& client,
         ASSIGN_OR_RETURN(overview.metadata, client.metadata(std::nullopt));
         client.disconnect();  // an isolated broker closes the connection after Metadata
     }
-    std::vector<std::string> names;
-    names.reserve(overview.metadata.topics.size());
-    for (const auto& topic : overview.metadata.topics) names.push_back(topic.name.value_or(""));
-    RETURN_IF_ERROR(overview.load_min_isr(client, names));
     std::vector<Inspection::Topic> out;
     for (auto& topic : overview.metadata.topics) {
         const int64_t min_isr = overview.min_isr[topic.name.value_or("")];

@@ -24,8 +24,10 @@ struct Inspection {
     };
     struct Topic {
         kafka::MetadataResponse::MetadataResponseTopic metadata;
+        /// It is 0 if neither the controller nor the options tell it.
         int64_t min_isr = 1;
-        Options options = {};  // its own, and those that the checklist reads
+        /// These are its own options, and those that the checklist reads.
+        base::Result<Options> options = Options();
     };
 
     Health health;

@@ -82,3 +82,26 @@ def test_a_bundle_names_what_it_lacks(three: Cluster) -> None:
     assert "it lacks broker 2, options" in result.err
     assert [broker["http"] is None for broker in result.json["brokers"]] == [False, False, True]
     assert result.json["status"]["fenced"] == [2]
+
+
+def test_a_topic_whose_options_are_denied_hides_no_other(tmp_path: pathlib.Path) -> None:
+    cluster = Cluster(tmp_path / "cluster", secure=True)
+    ann = {"MOLDAU_SASL_USERNAME": "ann", "MOLDAU_SASL_PASSWORD": "a secret"}
+    try:
+        cluster.start()
+        for name in ("private", "public"):
+            cluster("topic", "create", name, "-p", 1, "-c", "write.caching=true")
+        cluster("user", "create", "ann", stdin="a secret\n")
+        cluster("acl", "allow", "ann", "--operation", "describe", "--cluster")
+        cluster("acl", "allow", "ann", "--operation", "describe", "--topic", "private")
+        cluster("acl", "allow", "ann", "--operation", "all", "--topic", "public")
+        result = cluster("cluster", "bundle", "-", env=ann)
+        checked = cluster("cluster", "check", env=ann, code=UNAVAILABLE).out
+    finally:
+        cluster.close()
+    topics = {topic["topic"]: topic for topic in result.json["topics"]}
+    assert topics["public"]["options"]["write.caching"] == "true"
+    assert topics["private"]["options"] is None and len(topics["private"]["partitions"]) == 1
+    assert "it lacks topic private, options" in result.err
+    assert re.search("topics whose options can't be read: (__moldau_audit, )?private\n", checked)
+    assert "if the power fails: public\n" in checked
